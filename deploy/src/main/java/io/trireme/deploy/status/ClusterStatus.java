@@ -2,6 +2,7 @@ package io.trireme.deploy.status;
 
 import io.trireme.deploy.status.ServerStatus.LeaseStatus;
 import io.trireme.store.ClusterVersion;
+import io.trireme.store.health.Symptom;
 
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -86,7 +87,10 @@ public record ClusterStatus(
     /** Why the health model finds a server unhealthy. One that is down has a better explanation. */
     Optional<String> findCause(ServerStatus server) {
         return HealthFindings.findCause(server, servers)
-                .filter(_ -> server.state() != ServerStatus.State.DOWN);
+                .filter(
+                        cause ->
+                                server.state() != ServerStatus.State.DOWN
+                                        || cause.equals(Symptom.DIFFERS.cause()));
     }
 
     /** Why the leader of one of {@link #leaders} gets no work done. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trireme.deploy.status.ServerStatus.Raft;
 import io.trireme.deploy.status.ServerStatus.State;
 import io.trireme.deploy.status.ServerStatus.Versions;
+import io.trireme.store.health.Symptom;
 
 import org.junit.jupiter.api.Test;
 
@@ -94,6 +95,17 @@ final class UpgradeCheckTest {
         assertFalse(status.isHealthy());
         assertTrue(StatusTable.of(status, Instant.EPOCH).lines().anyMatch(line::equals));
         assertTrue(status.toJson(Instant.EPOCH).contains("\"unhealthy\" : \"no disk sync"));
+    }
+
+    @Test
+    void statusSaysWhyAServerWithOtherDataIsDown() {
+        var leader =
+                with(A, new HealthFindings(Map.of("c", Symptom.DIFFERS.cause()), false, Map.of()));
+        var down = ServerStatus.unreachable("c", Optional.empty(), "c:1", State.DOWN, "no process");
+
+        String table = StatusTable.of(ClusterStatus.of(List.of(leader, B, down)), Instant.EPOCH);
+
+        assertTrue(table.contains("\nc: its data differs from its peers'"), table);
     }
 
     @Test

@@ -44,7 +44,18 @@ public final class HealthModel {
     /**
      * @param excluded the members whose entries and vote requests this member should reject
      */
-    public record Result(Health health, Set<String> excluded) {}
+    public record Result(Health health, Set<String> excluded) {
+        /**
+         * Adds the peers whose data differs. They cannot be relied on to report that themselves.
+         */
+        public Result withDiffering(Set<String> peers) {
+            var unhealthy = new TreeMap<>(health.unhealthy());
+            peers.forEach(peer -> unhealthy.put(peer, Symptom.DIFFERS));
+            return new Result(
+                    new Health(health.self(), unhealthy, health.othersCanServe(), health.stalled()),
+                    excluded);
+        }
+    }
 
     private final String self;
     private final SortedMap<String, PeerState> peers = new TreeMap<>();

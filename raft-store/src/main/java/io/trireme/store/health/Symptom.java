@@ -6,6 +6,12 @@ package io.trireme.store.health;
  * @param cause in an operator's words, without the member's name
  */
 public record Symptom(Kind kind, String cause) {
+    /** The only symptom that still explains a member after it has stopped. */
+    public static final Symptom DIFFERS =
+            new Symptom(
+                    Kind.APPLY,
+                    "its data differs from its peers'; keep its data with `trireme recover` there, or theirs with `trireme leave --force` and a new join");
+
     /** The part that makes no progress. */
     public enum Kind {
         DISK,

@@ -13,7 +13,9 @@ import io.trireme.store.ratis.files.RepairRecord;
 import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.files.StartFailure;
 import io.trireme.store.ratis.files.StoredPeers;
+import io.trireme.store.ratis.history.AppliedMark;
 import io.trireme.store.ratis.rows.RocksFiles;
+import io.trireme.store.ratis.rows.RocksRows;
 import io.trireme.store.ratis.rpc.RaftSettings;
 import io.trireme.store.ratis.transport.PeerProtocol;
 
@@ -21,6 +23,7 @@ import org.apache.ratis.protocol.RaftGroup;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -70,6 +73,18 @@ record MemberStart(
 
     static Path logOf(StoreConfig config, DataFolder folder) {
         return folder.raft().resolve(PeerProtocol.groupId(config).getUuid().toString());
+    }
+
+    /** Applies again what a crash has taken from the rows, before any leader can replace it. */
+    void replayApplied(RocksRows rows) {
+        try {
+            Optional<AppliedMark> mark = AppliedMark.find(folder);
+            if (hasLog && mark.isPresent()) {
+                mark.get().replay(log, rows);
+            }
+        } catch (IOException e) {
+            throw StartFailure.explain(config, folder, e);
+        }
     }
 
     /** Whether the member waits for an operator to add it. */

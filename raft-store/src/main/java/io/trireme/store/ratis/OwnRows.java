@@ -39,6 +39,11 @@ final class OwnRows {
      */
     <T> T read(Function<RowView, T> reader) {
         serving.require();
+        return readUntilClosed(reader);
+    }
+
+    /** Reads also after a fault, for peers that compare their history with this one. */
+    <T> T readUntilClosed(Function<RowView, T> reader) {
         try (RowView view = rows.view()) {
             return reader.apply(view);
         } catch (RocksRows.ClosedException e) {

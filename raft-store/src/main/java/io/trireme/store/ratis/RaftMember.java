@@ -15,6 +15,8 @@ import io.trireme.store.ratis.files.Enrollment;
 import io.trireme.store.ratis.files.RaftFiles;
 import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.files.StartFailure;
+import io.trireme.store.ratis.files.StoredPeers;
+import io.trireme.store.ratis.history.HistoryGuard;
 import io.trireme.store.ratis.leader.DivisionChannel;
 import io.trireme.store.ratis.leader.DivisionStandings;
 import io.trireme.store.ratis.leader.Followers;
@@ -125,12 +127,18 @@ final class RaftMember implements AutoCloseable {
     static RaftMember start(
             MemberStart start,
             StoreMetrics storeMetrics,
+            HistoryGuard histories,
             BiFunction<Followers, Runnable, StoreStateMachine> stateMachine) {
         StoreConfig config = start.config();
         DataFolder folder = start.folder();
         RaftGroup group = start.group();
         RpcParts rpc =
-                RpcParts.of(config, storeMetrics, folder::clusterVersion, folder.isFounder());
+                RpcParts.of(
+                        config,
+                        storeMetrics,
+                        folder::clusterVersion,
+                        folder.isFounder(),
+                        histories);
         AutoCloseable metrics = RatisMetrics.attach(config.self(), storeMetrics);
         Runnable changed =
                 () -> {
@@ -139,6 +147,8 @@ final class RaftMember implements AutoCloseable {
                 };
         RaftServer server = null;
         try {
+            histories.checkBeforeStart(
+                    rpc.peers(), group.getPeers().stream().map(StoredPeers::member).toList());
             RaftFiles.recover(start.log());
             server =
                     RaftServer.newBuilder()
@@ -164,8 +174,9 @@ final class RaftMember implements AutoCloseable {
             var own = new OwnDivision(server, group, !start.waits());
             rpc.leaderLoss().watch(own);
             return new RaftMember(own, start, rpc, metrics);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | InterruptedException e) {
             Closing.after(e, server);
+            Closing.after(e, rpc.peers());
             Closing.after(e, metrics);
             throw StartFailure.explain(config, folder, e);
         }

@@ -51,6 +51,7 @@ import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.DiskFullException;
 import io.trireme.store.ratis.files.LastRepair;
+import io.trireme.store.ratis.history.HistoryGuard;
 import io.trireme.store.ratis.leader.EntryDelivery;
 import io.trireme.store.ratis.leader.LeaderHistory;
 import io.trireme.store.ratis.leader.Proposer;
@@ -115,6 +116,7 @@ public final class RatisStore implements Store {
     private final MaintenanceLoop versionWatch;
     private final MemberBootstrap participation;
     private final MaintenanceLoop unaskedStop;
+    private final HistoryWatch historyWatch;
     private final Timer commits;
     private final Timer reads;
 
@@ -140,6 +142,7 @@ public final class RatisStore implements Store {
         DataFolder folder = start.folder();
         RocksRows rows = RocksRows.open(folder.state(), folder.library(), config.limits());
         try {
+            start.replayApplied(rows);
             return new RatisStore(start, disk, rows, metrics);
         } catch (RuntimeException | Error e) {
             rows.close();
@@ -164,7 +167,9 @@ public final class RatisStore implements Store {
                         config.limits().watchEvents(),
                         config.limits().watchBytes());
         this.metrics = new StoreMetrics(registry, watches::openCount, disk::space);
-        var comparison = new StateComparison(config, folder);
+        var histories =
+                new HistoryGuard(config, new RecordedHistory(own::readUntilClosed), this::onFault);
+        var comparison = new StateComparison(config, folder, histories::compared);
         var clock = new LeaseClock(System::nanoTime);
         var users = new AuthCache(rows);
         try (RowView view = rows.view()) {
@@ -174,6 +179,7 @@ public final class RatisStore implements Store {
                 RaftMember.start(
                         start,
                         metrics,
+                        histories,
                         (followers, leaderChanged) ->
                                 new StoreStateMachine(
                                         config,
@@ -220,6 +226,7 @@ public final class RatisStore implements Store {
         this.participation =
                 MemberBootstrap.start(config, member, proposer::propose, this::onFault);
         member.monitorHealth(this::onFault);
+        this.historyWatch = new HistoryWatch(start, member, own, histories, this::onFault);
         this.commits = registry.timer("store.commit");
         this.reads = registry.timer("store.read.barrier");
         this.unaskedStop =
@@ -517,7 +524,10 @@ public final class RatisStore implements Store {
     private void onFault(Throwable cause) {
         if (serving.fail(cause)) {
             watches.close();
-            proposer.close();
+            // A peer can cause a fault while the constructor still runs.
+            if (proposer != null) {
+                proposer.close();
+            }
         }
     }
 
@@ -527,6 +537,7 @@ public final class RatisStore implements Store {
             return;
         }
         Closing.logged(() -> member.leadership().leave(config.timeouts().close()));
+        historyWatch.close();
         serving.close();
         unaskedStop.close();
         participation.close();

@@ -16,6 +16,8 @@ import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.files.StartFailure;
 import io.trireme.store.ratis.files.StoredPeers;
 import io.trireme.store.ratis.files.VoteFile;
+import io.trireme.store.ratis.history.AppliedMark;
+import io.trireme.store.ratis.history.HistoryGuard;
 import io.trireme.store.ratis.membership.RemoteGroup;
 import io.trireme.store.ratis.membership.RepairSteps;
 import io.trireme.store.ratis.membership.RepairSteps.Abandoned;
@@ -119,12 +121,29 @@ final class SelfRepair {
             try {
                 start = MemberStart.inspect(config, folder);
             } catch (DataFolderException damage) {
+                requireSameHistory(group, stored);
                 return repair(group, damage);
             }
             Optional<String> fault = compareWithPeers(start, group, stored);
-            return fault.isEmpty()
-                    ? start
-                    : repair(group, new DataFolderException(fault.get() + MemberStart.REMEDY));
+            if (fault.isEmpty()) {
+                return start;
+            }
+            requireSameHistory(group, stored);
+            return repair(group, new DataFolderException(fault.get() + MemberStart.REMEDY));
+        }
+    }
+
+    /** A repair from members with another history would give up this one without an operator. */
+    private void requireSameHistory(RemoteGroup group, List<RaftPeer> stored)
+            throws IOException, InterruptedException {
+        Optional<AppliedMark> mark = AppliedMark.find(folder);
+        if (mark.isPresent() && Files.isDirectory(log)) {
+            // The lock keeps a second process from retiring the directory of a running member.
+            try (var _ = LogLock.take(folder, log)) {
+                new HistoryGuard(config, mark.get(), _ -> {})
+                        .checkBeforeStart(
+                                group.client(), stored.stream().map(StoredPeers::member).toList());
+            }
         }
     }
 

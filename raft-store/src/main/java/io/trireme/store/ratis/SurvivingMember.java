@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.trireme.store.backup.BackupOrigin;
 import io.trireme.store.backup.BackupSummary;
 import io.trireme.store.backup.BackupWriter;
-import io.trireme.store.core.PendingRows;
 import io.trireme.store.core.RowView;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.files.DataFolder;
@@ -19,7 +18,6 @@ import io.trireme.store.ratis.rows.RocksFiles;
 import io.trireme.store.ratis.rows.RocksRows;
 import io.trireme.store.ratis.transport.PeerProtocol;
 
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 
 import java.io.BufferedOutputStream;
@@ -213,20 +211,8 @@ public final class SurvivingMember implements AutoCloseable {
     }
 
     private TermIndex replay(RocksRows rows, TermIndex start) throws IOException {
-        RaftFiles.readAfter(start.getIndex(), group, entry -> apply(rows, entry));
+        RaftFiles.readAfter(start.getIndex(), group, entry -> EntryWrite.replay(rows, entry));
         return Applied.of(rows).orElse(start);
-    }
-
-    private static void apply(RocksRows rows, LogEntryProto proto) {
-        try (var write = new EntryWrite(rows)) {
-            PendingRows changes =
-                    proto.hasStateMachineLogEntry()
-                            ? write.apply(EntryWrite.decode(proto.getStateMachineLogEntry()))
-                                    .changes()
-                            : write.noChanges();
-            changes.put(Applied.ROW, Applied.encode(TermIndex.valueOf(proto)));
-            write.finish(changes);
-        }
     }
 
     private BackupSummary write(RocksRows rows, Path file, Instant now) throws IOException {

@@ -193,8 +193,13 @@ class SelfRepairIT {
         put(leader(), 0, 1);
 
         assertRejected(group.config(victim), "have formed a new cluster");
+        // An older release leaves no mark to compare histories by.
+        Path mark = Files.move(directory(victim).appliedMark(), folder.resolve("mark"));
         Files.writeString(raftFile(victim, "raft-meta"), "damaged");
         assertRejected(group.config(victim), "have formed a new cluster");
+        Files.move(mark, directory(victim).appliedMark());
+        var retired = assertThrows(DataFolderException.class, () -> group.open(victim));
+        assertTrue(retired.getMessage().contains("may be the last copy"), retired::getMessage);
     }
 
     @Test

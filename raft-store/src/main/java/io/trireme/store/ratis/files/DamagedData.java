@@ -40,7 +40,9 @@ public final class DamagedData {
      */
     public static boolean onlyDiffers(StoreConfig config) throws IOException {
         Path root = config.dataFolder();
-        if (!Files.exists(root.resolve("differs")) || Files.exists(root.resolve("removed"))) {
+        if (!Files.exists(root.resolve("differs"))
+                || Files.exists(root.resolve("removed"))
+                || Files.exists(root.resolve("retired"))) {
             return false;
         }
         List<String> lines = Files.readAllLines(root.resolve(IDENTITY));

@@ -22,7 +22,8 @@ import java.util.stream.Stream;
  * the live RocksDB, {@code native} its code. {@code differs}, if it is there, says that the state
  * is not the other members', {@code removed} that those do without this member. {@code enrollment}
  * is what the group knows the folder by ({@link Enrollment}). {@code founder} says that the member
- * founded its cluster.
+ * founded its cluster. {@code retired} says why the member must never run again on data that is
+ * intact.
  */
 public final class DataFolder {
     private static final String IDENTITY = "member";
@@ -30,6 +31,7 @@ public final class DataFolder {
     private static final String MEMBER = "member ";
     private static final String DIFFERS = "differs";
     private static final String REMOVED = "removed";
+    private static final String RETIRED = "retired";
     private static final String FOUNDER = "founder";
 
     private final Path root;
@@ -66,6 +68,9 @@ public final class DataFolder {
             } else {
                 folder.check(found, expected);
             }
+            if (Files.exists(folder.file(RETIRED))) {
+                throw new DataFolderException(Files.readString(folder.file(RETIRED)).strip());
+            }
             folder.requireServable();
         } catch (IOException e) {
             throw new DataFolderException(
@@ -99,7 +104,10 @@ public final class DataFolder {
                     "data directory %s has an unknown format or its file 'member' is damaged"
                             .formatted(root));
         }
-        requireServable();
+        // The marks of peers with another history say nothing about this data.
+        if (Files.notExists(file(RETIRED))) {
+            requireServable();
+        }
         return new Identity(
                 lines.get(1).substring(CLUSTER.length()), lines.get(2).substring(MEMBER.length()));
     }
@@ -154,6 +162,10 @@ public final class DataFolder {
 
     public Path raft() {
         return root.resolve("raft");
+    }
+
+    public Path appliedMark() {
+        return root.resolve("applied");
     }
 
     public Path state() {
@@ -245,6 +257,11 @@ public final class DataFolder {
     /** The next start will refuse to be this member. */
     public void markRemoved(String sentence) {
         mark(REMOVED, sentence);
+    }
+
+    /** Every later start fails with this message. A recovery can still read the data. */
+    public void markRetired(String message) {
+        mark(RETIRED, message);
     }
 
     private void mark(String name, String sentence) {

@@ -40,6 +40,10 @@ public final class StartFailure {
 
     public static RuntimeException explain(
             StoreConfig config, DataFolder folder, Exception failure) {
+        if (failure instanceof InterruptedException) {
+            Thread.currentThread().interrupt();
+            return new MemberStartException("the start was interrupted", failure);
+        }
         if (failure instanceof DataFolderException ours) {
             return ours;
         }

@@ -4,6 +4,8 @@ import io.trireme.store.Members.Member;
 import io.trireme.store.MembershipOutcome;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.DataFolder;
+import io.trireme.store.ratis.files.DataFolderException;
+import io.trireme.store.ratis.files.LogLock;
 import io.trireme.store.ratis.files.StoredPeers;
 import io.trireme.store.ratis.transport.Call;
 import io.trireme.store.ratis.transport.Calls;
@@ -42,6 +44,7 @@ public final class MemberAddresses implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     private final String self;
+    private final Path dataFolder;
     private final RaftGroupId group;
     private final ClientId client = ClientId.randomId();
     private final PeerClient peers;
@@ -54,6 +57,7 @@ public final class MemberAddresses implements AutoCloseable {
 
     public MemberAddresses(StoreConfig config, List<Member> members) throws IOException {
         this.self = config.self();
+        this.dataFolder = config.dataFolder();
         this.group = PeerProtocol.groupId(config);
         this.peers =
                 new PeerClient(
@@ -85,6 +89,12 @@ public final class MemberAddresses implements AutoCloseable {
     public MembershipOutcome update(
             String address, Optional<String> clientUrl, boolean dryRun, Duration limit)
             throws IOException, InterruptedException {
+        if (runsElsewhere()) {
+            return new MembershipOutcome.Refused(
+                    MembershipOutcome.Refusal.MEMBER_EXISTS,
+                    "member %s is running at %s, so this machine is a clone of it; run `trireme leave --force` here, and join under another name"
+                            .formatted(self, addresses.get(self)));
+        }
         long deadline = System.nanoTime() + limit.toNanos();
         do {
             // Its own old address is the least likely to respond.
@@ -105,6 +115,27 @@ public final class MemberAddresses implements AutoCloseable {
             Thread.sleep(PAUSE);
         } while (System.nanoTime() - deadline < 0);
         throw new IOException("no Raft leader confirmed the address in time: " + failures);
+    }
+
+    /** Whether the member responds although no process runs on this data directory. */
+    private boolean runsElsewhere() {
+        try {
+            if (!addresses.containsKey(self)
+                    || !describe(self)
+                            .getRoleInfoProto()
+                            .getSelf()
+                            .getId()
+                            .toStringUtf8()
+                            .equals(self)) {
+                return false;
+            }
+            DataFolder folder = DataFolder.existing(dataFolder);
+            LogLock.take(folder, folder.raft().resolve(group.getUuid().toString())).close();
+            return true;
+        } catch (IOException | DataFolderException _) {
+            // The member is down, or holds the lock.
+            return false;
+        }
     }
 
     /** Empty if the member is not the leader, or has just handed leadership over. */

@@ -114,6 +114,10 @@ public final class RemoteGroup implements AutoCloseable {
         return !addresses.isEmpty();
     }
 
+    public PeerClient client() {
+        return peers;
+    }
+
     GroupAdmin admin() {
         return admin;
     }

@@ -93,7 +93,7 @@ public final class StartCheck {
                 && group.admin()
                         .enroll(leader.peer(), new Command.Enroll(self, NO_DIRECTORY, false))) {
             throw new DataFolderException(
-                    "the other servers have formed a new cluster, and %s may hold the last copy of the old one; keep its data with `trireme store recover`, or move it away to join the new cluster"
+                    "the other servers have formed a new cluster, and %s may hold the last copy of the old one; to continue with this data, stop them and run `trireme recover` here; to continue with theirs, run `trireme leave --force` here and join again"
                             .formatted(folder));
         }
     }

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Runs a member's {@link HealthModel}, and starts an election when the leader is unhealthy. */
 public final class HealthMonitor implements AutoCloseable {
@@ -45,6 +46,7 @@ public final class HealthMonitor implements AutoCloseable {
     private final LeaderHistory history;
     private final LeaderLoss leaderLoss;
     private final PeerProbes probes;
+    private final Supplier<Set<String>> differing;
     private final CountDownLatch closed = new CountDownLatch(1);
 
     /** Guarded by itself. */
@@ -59,7 +61,9 @@ public final class HealthMonitor implements AutoCloseable {
             PeerTls tls,
             LogProgress log,
             LeaderHistory history,
-            LeaderLoss leaderLoss) {
+            LeaderLoss leaderLoss,
+            Supplier<Set<String>> differing) {
+        this.differing = differing;
         this.self = config.self();
         this.heartbeatAgeMax = config.timeouts().electionTimeoutMin();
         this.log = log;
@@ -82,9 +86,12 @@ public final class HealthMonitor implements AutoCloseable {
         return result.health();
     }
 
-    /** Whether a member must not lead, because it is unhealthy and a healthy quorum exists. */
+    /**
+     * Whether a member must not lead, because its data differs, or it is unhealthy and a healthy
+     * quorum exists.
+     */
     public boolean excludes(String member) {
-        return result.excluded().contains(member);
+        return result.excluded().contains(member) || differing.get().contains(member);
     }
 
     /** Responds to a peer's probe. */
@@ -121,7 +128,7 @@ public final class HealthMonitor implements AutoCloseable {
         Observation seen = observe(division, members);
         Health before = health();
         synchronized (model) {
-            result = model.step(seen, elapsedMillis);
+            result = model.step(seen, elapsedMillis).withDiffering(differing.get());
         }
         for (RaftPeer peer : GroupStatus.peers(members)) {
             if (!peer.getId().equals(division.getId())) {

@@ -4,11 +4,14 @@ import io.trireme.store.Bytes;
 import io.trireme.store.core.Entry;
 import io.trireme.store.core.EntryBounds;
 import io.trireme.store.core.EntryCodec;
+import io.trireme.store.core.HistoryMarks;
 import io.trireme.store.core.PendingRows;
 import io.trireme.store.core.RowView;
 import io.trireme.store.core.StateTransition;
 
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.server.protocol.TermIndex;
 
 import java.util.List;
 
@@ -31,6 +34,22 @@ public final class EntryWrite implements StateTransition.Parts, AutoCloseable {
     /** What stands together in an entry of the log. */
     public static List<Entry> decode(StateMachineLogEntryProto logged) {
         return EntryCodec.decodeEntries(Bytes.wrap(logged.getLogData().toByteArray()));
+    }
+
+    /** Applies an entry of the log to the rows of a member that does not run. */
+    public static void replay(RocksRows rows, LogEntryProto logged) {
+        try (var write = new EntryWrite(rows)) {
+            PendingRows changes = write.noChanges();
+            if (logged.hasStateMachineLogEntry()) {
+                StateMachineLogEntryProto content = logged.getStateMachineLogEntry();
+                StateTransition.Result result = write.apply(decode(content));
+                HistoryMarks.record(
+                        result, logged.getTerm(), content.getLogData().asReadOnlyByteBuffer());
+                changes = result.changes();
+            }
+            changes.put(Applied.ROW, Applied.encode(TermIndex.valueOf(logged)));
+            write.finish(changes);
+        }
     }
 
     /** Finds out what entries change, and writes of it what is too much to be held. */

@@ -3,6 +3,7 @@ package io.trireme.store.ratis.rpc;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.MemberStartException;
+import io.trireme.store.ratis.history.HistoryGuard;
 import io.trireme.store.ratis.leader.Followers;
 import io.trireme.store.ratis.leader.GroupCommit;
 import io.trireme.store.ratis.leader.LeaderHistory;
@@ -43,6 +44,7 @@ public record RpcParts(
         PeerReports reports,
         LeaderHistory history,
         HealthMonitor monitor,
+        HistoryGuard histories,
         AtomicBoolean joining,
         StoreMetrics metrics) {
     private static final String KEY = RpcParts.class.getName();
@@ -55,7 +57,8 @@ public record RpcParts(
             StoreConfig config,
             StoreMetrics metrics,
             Supplier<ClusterVersion> version,
-            boolean founder) {
+            boolean founder,
+            HistoryGuard histories) {
         var signal = new LeaderSignal();
         var history = new LeaderHistory();
         PeerTls tls = readTls(config);
@@ -77,7 +80,14 @@ public record RpcParts(
                 versions,
                 new PeerReports(config, tls, version),
                 history,
-                new HealthMonitor(config, tls, metrics.logProgress(), history, leaderLoss),
+                new HealthMonitor(
+                        config,
+                        tls,
+                        metrics.logProgress(),
+                        history,
+                        leaderLoss,
+                        histories::differing),
+                histories,
                 new AtomicBoolean(),
                 metrics);
     }

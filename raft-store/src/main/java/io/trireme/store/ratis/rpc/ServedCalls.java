@@ -3,6 +3,7 @@ package io.trireme.store.ratis.rpc;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.trireme.store.Bytes;
+import io.trireme.store.ratis.history.HistoryGuard;
 import io.trireme.store.ratis.leader.DivisionStandings;
 import io.trireme.store.ratis.leader.LeaderHistory;
 import io.trireme.store.ratis.transport.Calls;
@@ -26,11 +27,13 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.ProtoUtils;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -62,6 +65,7 @@ final class ServedCalls {
                 .add(Calls.VERSION, member -> completedFuture(parts.versions().report(member)))
                 .add(Calls.REPORT, request -> completedFuture(parts.reports().report(request)))
                 .add(Calls.HEALTH, request -> completedFuture(parts.monitor().respond(request)))
+                .add(Calls.HISTORY, request -> completedFuture(parts.histories().respond(request)))
                 .add(Calls.LIST_GROUPS, this::groups)
                 .add(Calls.DESCRIBE_GROUP, this::describe)
                 .add(Calls.CHANGE_MEMBERS, request -> parts.changes().change(server, request))
@@ -76,6 +80,12 @@ final class ServedCalls {
             throw new ServerNotReadyException(server.getId() + " is still starting");
         }
         requireEligible(request.getServerRequest(), request.getLeaderTerm());
+        var offered = new ArrayList<TermIndex>();
+        if (request.hasPreviousLog()) {
+            offered.add(TermIndex.valueOf(request.getPreviousLog()));
+        }
+        request.getEntriesList().forEach(entry -> offered.add(TermIndex.valueOf(entry)));
+        requireContinuation(request.getServerRequest(), request.getLeaderTerm(), offered);
         leader = request.getServerRequest().getRequestorId();
         return guard.appendEntries(request).thenApply(this::recordContact);
     }
@@ -84,7 +94,17 @@ final class ServedCalls {
             throws IOException {
         requireAddressee(request.getServerRequest());
         requireEligible(request.getServerRequest(), request.getCandidateTerm());
+        parts.histories().requireRunning();
         return completedFuture(server.requestVote(request));
+    }
+
+    private void requireContinuation(RaftRpcRequestProto head, long term, List<TermIndex> entries)
+            throws IOException {
+        var offer =
+                new HistoryGuard.Offer(RaftPeerId.valueOf(head.getRequestorId()), term, entries);
+        RaftGroupId group = ProtoUtils.toRaftGroupId(head.getRaftGroupId());
+        parts.histories()
+                .requireContinuation(parts.peers(), RunningDivision.require(server, group), offer);
     }
 
     /**
@@ -119,6 +139,10 @@ final class ServedCalls {
     private CompletableFuture<InstallSnapshotReplyProto> installSnapshot(
             InstallSnapshotRequestProto chunk) throws IOException {
         requireAddressee(chunk.getServerRequest());
+        requireContinuation(
+                chunk.getServerRequest(),
+                chunk.getLeaderTerm(),
+                List.of(TermIndex.valueOf(chunk.getSnapshotChunk().getTermIndex())));
         return completedFuture(snapshots.receive(chunk));
     }
 

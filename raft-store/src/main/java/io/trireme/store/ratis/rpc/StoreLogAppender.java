@@ -62,6 +62,9 @@ final class StoreLogAppender extends LogAppenderBase {
 
     private volatile Future<?> lastEntries = CompletableFuture.completedFuture(null);
 
+    /** Whether the follower has this history. After a failure it may be another process. */
+    private volatile boolean compared;
+
     /** A message under way, without its entries. */
     private record Sent(Send kind, long previousIndex, long firstIndex, Timestamp at) {
         static Sent of(Send kind, AppendEntriesRequestProto request) {
@@ -125,11 +128,11 @@ final class StoreLogAppender extends LogAppenderBase {
 
     private void send(Send kind) {
         try {
-            if (kind == Send.ENTRIES && shouldInstallSnapshot() != null) {
+            if (kind == Send.ENTRIES && (!compared || shouldInstallSnapshot() != null)) {
                 Thread.ofPlatform()
                         .daemon()
-                        .name("store-snapshot-to-" + getFollowerId())
-                        .start(this::install);
+                        .name("store-catch-up-" + getFollowerId())
+                        .start(this::compareAndSend);
             } else {
                 append(kind);
             }
@@ -137,6 +140,35 @@ final class StoreLogAppender extends LogAppenderBase {
             // Ratis would make another appender, and take its follower for a new member. On another
             // thread, the message would count as under way for ever.
             notSent(kind, e);
+        }
+    }
+
+    /**
+     * Equal terms and indexes prove nothing once a majority was reverted, and a snapshot checks
+     * none.
+     */
+    private void compareAndSend() {
+        try {
+            compared =
+                    parts.histories()
+                            .requireSame(
+                                    parts.peers(),
+                                    getFollowerId().toString(),
+                                    getFollower().getPeer().getAddress(),
+                                    parts.config().timeouts().attempt());
+        } catch (IOException | RuntimeException | Error e) {
+            failed(Send.ENTRIES, e);
+            return;
+        }
+        try {
+            if (shouldInstallSnapshot() != null) {
+                install();
+            } else {
+                append(Send.ENTRIES);
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            // An error too: the follower would otherwise never get entries again.
+            notSent(Send.ENTRIES, e);
         }
     }
 
@@ -194,24 +226,19 @@ final class StoreLogAppender extends LogAppenderBase {
     }
 
     /** Ends at the next chunk when this appender stops. */
-    private void install() {
-        try {
-            var machine = (StoreStateMachine) getServer().getStateMachine();
-            SnapshotInfo snapshot = machine.recentSnapshot(CHECKPOINT_LIMIT);
-            var snapshots = (Snapshots) machine.getStateMachineStorage();
-            try (var _ = snapshots.retain(snapshot.getTermIndex())) {
-                transfer.send(snapshot);
-            }
-            synchronized (schedule) {
-                getFollower().setSnapshotIndex(snapshot.getIndex());
-                getFollower().setAttemptedToInstallSnapshot();
-                schedule.accepted(Send.ENTRIES);
-            }
-            wakeups.release();
-        } catch (IOException | RuntimeException | Error e) {
-            // An error too: the follower would otherwise never get entries again.
-            notSent(Send.ENTRIES, e);
+    private void install() throws IOException {
+        var machine = (StoreStateMachine) getServer().getStateMachine();
+        SnapshotInfo snapshot = machine.recentSnapshot(CHECKPOINT_LIMIT);
+        var snapshots = (Snapshots) machine.getStateMachineStorage();
+        try (var _ = snapshots.retain(snapshot.getTermIndex())) {
+            transfer.send(snapshot);
         }
+        synchronized (schedule) {
+            getFollower().setSnapshotIndex(snapshot.getIndex());
+            getFollower().setAttemptedToInstallSnapshot();
+            schedule.accepted(Send.ENTRIES);
+        }
+        wakeups.release();
     }
 
     private void ended(Sent sent, AppendEntriesReplyProto reply, Throwable failure) {
@@ -294,6 +321,7 @@ final class StoreLogAppender extends LogAppenderBase {
     }
 
     private void failed(Send kind, Throwable cause) {
+        compared = false;
         parts.followers().failed(getFollowerId(), cause);
         synchronized (schedule) {
             schedule.failed(kind, System.nanoTime());

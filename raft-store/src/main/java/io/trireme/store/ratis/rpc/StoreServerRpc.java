@@ -79,7 +79,19 @@ final class StoreServerRpc implements RaftServerRpc {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        return call(request.getServerRequest(), Calls.REQUEST_VOTE, request);
+        RaftRpcRequestProto head = request.getServerRequest();
+        parts.histories().requireRunning();
+        if (request.getPreVote()) {
+            // A longer log would win the election, even if it is of another history.
+            var _ =
+                    parts.histories()
+                            .requireSame(
+                                    parts.peers(),
+                                    head.getReplyId().toStringUtf8(),
+                                    address(head),
+                                    limit);
+        }
+        return call(head, Calls.REQUEST_VOTE, request);
     }
 
     @Override
@@ -101,11 +113,13 @@ final class StoreServerRpc implements RaftServerRpc {
     }
 
     private <Q, A> A call(RaftRpcRequestProto head, Call<Q, A> call, Q request) throws IOException {
+        return parts.peers().call(address(head), call, request, limit);
+    }
+
+    private String address(RaftRpcRequestProto head) throws IOException {
         RaftServer.Division division =
                 server.getDivision(ProtoUtils.toRaftGroupId(head.getRaftGroupId()));
-        String address =
-                OwnDivision.requireAddress(division, RaftPeerId.valueOf(head.getReplyId()));
-        return parts.peers().call(address, call, request, limit);
+        return OwnDivision.requireAddress(division, RaftPeerId.valueOf(head.getReplyId()));
     }
 
     @Override

@@ -3,8 +3,6 @@ package io.trireme.store.ratis.statemachine;
 import io.trireme.store.core.Attestations;
 import io.trireme.store.core.Command;
 import io.trireme.store.core.Entry;
-import io.trireme.store.core.RowView;
-import io.trireme.store.core.Rows;
 import io.trireme.store.core.StateHead;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.DataFolder;
@@ -13,11 +11,13 @@ import io.trireme.store.ratis.files.MemberDiffersException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -27,7 +27,8 @@ import java.util.function.Supplier;
  * proposal is still on its way is made good by the next.
  *
  * <p>Its own hashes are those that were computed in this run on these rows, never those that the
- * log says this member once had: it may have got new rows since.
+ * log says this member once had: it may have got new rows since. The others' hashes are taken from
+ * the log entries, because a state that differs may reject those entries.
  */
 public final class StateComparison {
     private static final Logger LOG = LoggerFactory.getLogger(StateComparison.class);
@@ -35,12 +36,24 @@ public final class StateComparison {
 
     private final DataFolder folder;
     private final String self;
-    private final TreeMap<Long, Long> own = new TreeMap<>();
+    private final BiConsumer<String, Boolean> onCompared;
+
+    /** By interval: a state that differs may also have counted other entries. */
+    private final TreeMap<Long, Point> own = new TreeMap<>();
+
     private final AtomicBoolean proposing = new AtomicBoolean();
     private volatile Consumer<Command.Attest> proposer = _ -> {};
     private volatile Supplier<Set<String>> voters;
 
-    public StateComparison(StoreConfig config, DataFolder folder) {
+    /** This member's hash after a number of entries, and the reports for that number, by member. */
+    private record Point(long hash, Map<String, Long> reports) {}
+
+    /**
+     * @param onCompared is told whether a peer differs from a majority that includes this member
+     */
+    public StateComparison(
+            StoreConfig config, DataFolder folder, BiConsumer<String, Boolean> onCompared) {
+        this.onCompared = onCompared;
         this.folder = folder;
         this.self = config.self();
         this.voters = () -> config.peers().keySet();
@@ -70,7 +83,7 @@ public final class StateComparison {
         if (!Attestations.due(head, entries)) {
             return;
         }
-        own.put(head.entries(), head.hash());
+        own.put(head.entries() / Attestations.INTERVAL, new Point(head.hash(), new TreeMap<>()));
         while (own.size() > OWN_MAX) {
             own.pollFirstEntry();
         }
@@ -98,44 +111,37 @@ public final class StateComparison {
      *
      * @throws MemberDiffersException if this member's state is not the majority's
      */
-    void compare(List<Entry> entries, Rows rows) {
+    void compare(List<Entry> entries) {
         for (Entry entry : entries) {
             for (Command command : entry.commands()) {
-                if (command instanceof Command.Attest(_, long point, _) && own.containsKey(point)) {
-                    try (RowView view = rows.view()) {
-                        compare(point, Attestations.reports(view, point));
-                    }
+                if (command instanceof Command.Attest attest) {
+                    compare(attest);
                 }
             }
         }
     }
 
-    private void compare(long entries, Map<String, Long> reports) {
-        long hash = own.get(entries);
-        Set<String> judges = voters.get();
-        if (judges.isEmpty()) {
+    private void compare(Command.Attest attest) {
+        Point point = own.get(attest.entries() / Attestations.INTERVAL);
+        if (point == null) {
             return;
         }
+        point.reports().put(attest.member(), attest.hash());
+        Set<String> judges = voters.get();
+        var reports = new TreeMap<>(point.reports());
         reports.keySet().retainAll(judges);
-        switch (Attestations.judge(reports, hash, judges.size())) {
-            case Attestations.Fine _ ->
-                    reports.forEach(
-                            (member, other) -> {
-                                if (other != hash) {
-                                    LOG.atError()
-                                            .addKeyValue("member", member)
-                                            .addKeyValue("entries", entries)
-                                            .log("a member's state differs from this one's");
-                                }
-                            });
-            case Attestations.Differs _ -> {
-                var differs =
-                        new MemberDiffersException(
-                                "the state of member %s differs from the other members' after %d entries"
-                                        .formatted(self, entries));
-                folder.markDiffering(differs.getMessage());
-                throw differs;
-            }
+        if (Attestations.judge(reports, point.hash(), judges.size())
+                instanceof Attestations.Differs) {
+            var differs =
+                    new MemberDiffersException(
+                            "the state of member %s differs from the other members' after %d entries"
+                                    .formatted(self, attest.entries()));
+            folder.markDiffering(differs.getMessage());
+            throw differs;
+        }
+        if (Collections.frequency(reports.values(), point.hash()) > judges.size() / 2) {
+            reports.remove(self);
+            reports.forEach((member, hash) -> onCompared.accept(member, hash != point.hash()));
         }
     }
 }

@@ -206,7 +206,7 @@ public final class StoreStateMachine extends BaseStateMachine {
             }
         }
         state.comparison().applied(result.head(), entries.size());
-        state.comparison().compare(entries, rows);
+        state.comparison().compare(entries);
         updateLastAppliedTermIndex(at);
         state.watches().publish(result);
         applied.advance(at.getIndex());

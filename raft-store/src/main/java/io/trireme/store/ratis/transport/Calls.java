@@ -145,6 +145,13 @@ public final class Calls {
                     new Codec<>(HealthMessage::encode, HealthMessage::decode),
                     new Codec<>(HealthMessage::encode, HealthMessage::decode));
 
+    /** A comparison of histories, also between clusters. Older builds reject it (decision 0060). */
+    public static final Call<HistoryMessage, HistoryMessage> HISTORY =
+            new Call<>(
+                    14,
+                    new Codec<>(HistoryMessage::encode, HistoryMessage::decode),
+                    new Codec<>(HistoryMessage::encode, HistoryMessage::decode));
+
     private Calls() {}
 
     private static <T extends MessageLite> Codec<T> proto(Parser<T> parser) {

@@ -9,9 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.codahale.metrics.MetricRegistry;
 
 import io.trireme.store.ClusterVersion;
+import io.trireme.store.memory.InMemoryStore;
 import io.trireme.store.ratis.TestGroup;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.files.DiskSpace;
+import io.trireme.store.ratis.history.HistoryGuard;
 import io.trireme.store.ratis.metrics.StoreMetrics;
 import io.trireme.store.ratis.transport.Call;
 import io.trireme.store.ratis.transport.Calls;
@@ -31,6 +33,7 @@ import org.apache.ratis.server.impl.ServerImplUtils;
 import org.apache.ratis.util.NetUtils;
 import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -67,7 +70,11 @@ class ServedCallsTest {
                         peers.config(peers.ids().getFirst()),
                         new StoreMetrics(new MetricRegistry(), () -> 0, () -> new DiskSpace(0, 0)),
                         () -> ClusterVersion.CURRENT,
-                        false);
+                        false,
+                        new HistoryGuard(
+                                peers.config(peers.ids().getFirst()),
+                                new InMemoryStore().history(),
+                                Assertions::fail));
         group = PeerProtocol.groupId(parts.config());
         rpc =
                 new StoreServerRpc(

@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.codahale.metrics.MetricRegistry;
 
 import io.trireme.store.ClusterVersion;
+import io.trireme.store.memory.InMemoryStore;
 import io.trireme.store.ratis.TestGroup;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DiskSpace;
+import io.trireme.store.ratis.history.HistoryGuard;
 import io.trireme.store.ratis.metrics.StoreMetrics;
 
 import org.apache.ratis.conf.RaftProperties;
@@ -29,6 +31,7 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Assertions;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -89,7 +92,15 @@ final class TestFollower implements AutoCloseable {
                         .setGroup(first)
                         .setProperties(properties)
                         .setParameters(
-                                RpcParts.of(config, metrics, () -> ClusterVersion.CURRENT, false)
+                                RpcParts.of(
+                                                config,
+                                                metrics,
+                                                () -> ClusterVersion.CURRENT,
+                                                false,
+                                                new HistoryGuard(
+                                                        config,
+                                                        new InMemoryStore().history(),
+                                                        Assertions::fail))
                                         .parameters())
                         .setOption(RaftStorage.StartupOption.FORMAT)
                         .setStateMachine(stateMachine)

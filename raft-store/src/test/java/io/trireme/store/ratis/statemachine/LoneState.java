@@ -42,7 +42,7 @@ final class LoneState {
                 watches,
                 new RisingNumber(),
                 new RisingNumber(),
-                new StateComparison(config, folder),
+                new StateComparison(config, folder, (_, _) -> {}),
                 new LeaseClock(() -> 0),
                 new AuthCache(rows),
                 new StoreMetrics(
