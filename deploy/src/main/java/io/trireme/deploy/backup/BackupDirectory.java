@@ -2,11 +2,13 @@ package io.trireme.deploy.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.api.io.Durable;
 import io.trireme.deploy.config.ServerConfig;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -56,9 +58,36 @@ public final class BackupDirectory {
         return directory.resolve(prefix + TIME.format(time) + ".backup");
     }
 
+    /** The file with the store's position at this server's last backup. */
+    Path position() {
+        return directory.resolve(prefix + "position");
+    }
+
+    /** Whether this server has backed up or archived its cluster here. */
+    public boolean hasOwnFiles() throws IOException {
+        return !own().isEmpty() || !files(archive()).isEmpty();
+    }
+
+    /** Gives a backup a name that is listed but never deleted. It has its secrets at every step. */
+    Path abandon(Entry backup) throws IOException {
+        Path kept =
+                directory.resolve(prefix + "abandoned-" + TIME.format(backup.time()) + ".backup");
+        Path secrets = RestorePoint.secretsFile(backup.file());
+        if (Files.exists(secrets)) {
+            Durable.sync(
+                    Files.copy(
+                            secrets,
+                            RestorePoint.secretsFile(kept),
+                            StandardCopyOption.REPLACE_EXISTING));
+        }
+        Durable.replace(backup.file(), kept);
+        Files.deleteIfExists(secrets);
+        return kept;
+    }
+
     /** The scheduled backups of all servers and clusters, the oldest first. */
     public List<Entry> all() throws IOException {
-        return files().stream()
+        return files(directory).stream()
                 .flatMap(file -> parse(file).stream())
                 .sorted(Comparator.comparing(Entry::time).thenComparing(Entry::file))
                 .toList();
@@ -110,7 +139,7 @@ public final class BackupDirectory {
 
     /** Deletes what this server was writing when it was killed. */
     void deleteUnfinished() throws IOException {
-        for (Path file : files()) {
+        for (Path file : files(directory)) {
             var name = UNFINISHED.matcher(file.getFileName().toString());
             if (name.matches()
                     && parse(directory.resolve(name.group(1))).filter(this::isOwn).isPresent()) {
@@ -119,7 +148,7 @@ public final class BackupDirectory {
         }
     }
 
-    private List<Path> files() throws IOException {
+    private static List<Path> files(Path directory) throws IOException {
         if (Files.notExists(directory)) {
             return List.of();
         }

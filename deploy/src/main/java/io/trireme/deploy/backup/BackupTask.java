@@ -2,6 +2,7 @@ package io.trireme.deploy.backup;
 
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.PrivateFolder;
+import io.trireme.deploy.timeline.Timeline;
 import io.trireme.store.Backup;
 import io.trireme.store.Store;
 import io.trireme.store.backup.BackupReader;
@@ -50,6 +51,7 @@ final class BackupTask {
             if (!BackupReader.verify(file.part()).origin().confirmed()) {
                 throw new IOException("no quorum confirmed that this server's data is current");
             }
+            new AbandonedBackups(directory, new Timeline(store, config.clusterId())).check();
             return file.keep();
         }
     }

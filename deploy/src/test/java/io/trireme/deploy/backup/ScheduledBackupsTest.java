@@ -12,7 +12,9 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.store.Backup;
+import io.trireme.store.Bytes;
 import io.trireme.store.Store;
+import io.trireme.store.Transaction;
 import io.trireme.store.memory.ForwardingStore;
 import io.trireme.store.memory.InMemoryStore;
 
@@ -63,7 +65,10 @@ final class ScheduledBackupsTest {
 
     private List<String> files() throws IOException {
         try (var files = Files.list(root.resolve("backups"))) {
-            return files.map(file -> file.getFileName().toString()).sorted().toList();
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> !name.endsWith("-position"))
+                    .sorted()
+                    .toList();
         }
     }
 
@@ -226,5 +231,47 @@ final class ScheduledBackupsTest {
         assertEquals(RETRY, new ScheduledBackups(config, task, () -> now).backUp());
 
         assertEquals(List.of(), files());
+    }
+
+    @Test
+    void backupsOfAHistoryThatWasRevertedAreNotRotatedAway() throws IOException {
+        backUpAWriteThatIsThenLost();
+        for (int i = 0; i < 5; i++) {
+            store.commit(Transaction.put(Bytes.utf8("other"), Bytes.utf8("v")));
+        }
+
+        assertFirstBackupOutlivesTheRotation();
+    }
+
+    @Test
+    void backupsOfAnOlderReleaseStayIfTheyAreAheadOfTheStore() throws IOException {
+        backUpAWriteThatIsThenLost();
+        Files.delete(new BackupDirectory(config()).position());
+
+        assertFirstBackupOutlivesTheRotation();
+    }
+
+    private void backUpAWriteThatIsThenLost() throws IOException {
+        var common = Transaction.put(Bytes.utf8("common"), Bytes.utf8("v"));
+        store.commit(common);
+        try (var before = new InMemoryStore()) {
+            before.commit(common);
+            before.commit(Transaction.put(Bytes.utf8("lost"), Bytes.utf8("v")));
+            now = now.plus(backups(before).backUp());
+        }
+    }
+
+    private void assertFirstBackupOutlivesTheRotation() throws IOException {
+        var backups = backups(store, "--backup-retention=1");
+        now = now.plus(backups.backUp());
+        backups.backUp();
+        assertEquals(
+                List.of(
+                        "trireme-s-cd69b495-20300101T120000Z.backup",
+                        "trireme-s-cd69b495-20300101T120000Z.backup.secrets",
+                        "trireme-s-cd69b495-abandoned-20300101T000000Z.backup",
+                        "trireme-s-cd69b495-abandoned-20300101T000000Z.backup.secrets"),
+                files());
+        assertEquals(2, new BackupDirectory(config()).all().size());
     }
 }
