@@ -25,6 +25,7 @@ import io.trireme.store.ratis.files.DiskFullException;
 import io.trireme.store.ratis.files.MemberRemovedException;
 import io.trireme.store.ratis.files.MemberStartException;
 import io.trireme.store.ratis.files.RepairableFault;
+import io.trireme.store.ratis.files.StoreMissingException;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -220,7 +221,7 @@ public final class ServerCommand implements Callable<Integer> {
         return switch (failure) {
             case MemberStartException _, EtcdStartException _, ServerStartException _ -> 1;
             case ComponentStoppedException _ -> 1;
-            case ConfigException _ -> EXIT_CONFIG;
+            case ConfigException _, StoreMissingException _ -> EXIT_CONFIG;
             case DiskFullException _ -> EXIT_DISK_FULL;
             default -> EXIT_FAULT;
         };

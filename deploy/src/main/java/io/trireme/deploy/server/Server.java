@@ -39,7 +39,6 @@ import io.trireme.deploy.history.HistoryRoutes;
 import io.trireme.deploy.images.ImageSourcesRoute;
 import io.trireme.deploy.join.ClusterInfoAddress;
 import io.trireme.deploy.join.JoinRoutes;
-import io.trireme.deploy.join.PeerMarker;
 import io.trireme.deploy.loopback.LoopbackTransport;
 import io.trireme.deploy.monitoring.MonitoringRoutes;
 import io.trireme.deploy.monitoring.ResourceMetrics;
@@ -62,7 +61,6 @@ import io.trireme.deploy.status.OwnReport;
 import io.trireme.deploy.status.StatusRoutes;
 import io.trireme.deploy.status.StoreReadiness;
 import io.trireme.deploy.status.VersionMetrics;
-import io.trireme.deploy.store.StoreSettings;
 import io.trireme.deploy.timeline.Timeline;
 import io.trireme.deploy.timeline.TimelineRoute;
 import io.trireme.deploy.upgrade.Upgrades;
@@ -74,7 +72,6 @@ import io.trireme.store.etcd.EtcdConfig;
 import io.trireme.store.etcd.EtcdLimits;
 import io.trireme.store.etcd.EtcdServer;
 import io.trireme.store.etcd.EtcdTls;
-import io.trireme.store.ratis.RatisStore;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -154,7 +151,7 @@ public final class Server implements AutoCloseable {
             throws IOException {
         // First, since it may find the configuration wrong.
         var issuer = TokenSigning.of(config);
-        PeerMarker.requireData(config);
+
         var certificates = CertificateRotation.open(config, clock);
         certificates.keys().follow(issuer.keys());
         var registryConfig = registryConfig(config, certificates).withTokens(issuer);
@@ -164,7 +161,8 @@ public final class Server implements AutoCloseable {
         var definitions = BuiltInKinds.definitions();
         var schemas = SchemaCatalog.builtIn();
 
-        var store = parts.add(RatisStore.open(StoreSettings.of(config), metrics));
+        var founding = new Founding(config);
+        var store = parts.add(founding.openStore(metrics));
         Path home = Path.of(System.getProperty("trireme.home", "."));
         store.reportTrialWhile(() -> Upgrades.isServerOnTrial(home));
         fault = store.fault();
@@ -350,6 +348,7 @@ public final class Server implements AutoCloseable {
                         StartupReadiness.logged(api::failingChecks),
                         List.of(
                                 () -> {
+                                    founding.record();
                                     firstReady.complete(null);
                                     Membership.recordOwnAddress(config, store.members());
                                     return resources.advertise();

@@ -8,6 +8,7 @@ import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.Enrollment;
 import io.trireme.store.ratis.files.MemberRefusedException;
 import io.trireme.store.ratis.files.RepairRecord;
+import io.trireme.store.ratis.files.StoreMissingException;
 import io.trireme.store.ratis.leader.LeaderSignal;
 import io.trireme.store.ratis.membership.Admission;
 
@@ -40,7 +41,20 @@ final class MemberBootstrap implements AutoCloseable {
     /** An operator is told again what an empty member waits for. */
     private static final long TOLD_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /**
+     * A member that must not found its cluster waits so many rounds for a peer with data. Meanwhile
+     * the other empty members see it, so they stop too.
+     */
+    private static final int EMPTY_ROUNDS_MAX = 100;
+
+    /** The embedding program's knowledge of the cluster, from outside the data directory. */
+    enum Cluster {
+        MAY_BE_NEW,
+        EXISTS
+    }
+
     private final StoreConfig config;
+    private final Cluster cluster;
     private final RaftMember member;
     private final Function<Command, CommandOutcome> proposer;
     private final Consumer<Throwable> onFault;
@@ -49,10 +63,12 @@ final class MemberBootstrap implements AutoCloseable {
 
     private MemberBootstrap(
             StoreConfig config,
+            Cluster cluster,
             RaftMember member,
             Function<Command, CommandOutcome> proposer,
             Consumer<Throwable> onFault) {
         this.config = config;
+        this.cluster = cluster;
         this.member = member;
         this.proposer = proposer;
         this.onFault = onFault;
@@ -67,10 +83,11 @@ final class MemberBootstrap implements AutoCloseable {
      */
     static MemberBootstrap start(
             StoreConfig config,
+            Cluster cluster,
             RaftMember member,
             Function<Command, CommandOutcome> proposer,
             Consumer<Throwable> onFault) {
-        var participation = new MemberBootstrap(config, member, proposer, onFault);
+        var participation = new MemberBootstrap(config, cluster, member, proposer, onFault);
         participation.thread.start();
         return participation;
     }
@@ -104,8 +121,24 @@ final class MemberBootstrap implements AutoCloseable {
         }
         long told = System.nanoTime();
         Admission admission = asked.get();
+        int emptyRounds = 0;
         do {
-            switch (admission.ask()) {
+            Admission.Answer answer = admission.ask();
+            if (admission.seesData()) {
+                emptyRounds = 0;
+            } else if (emptyRounds > 0 || answer == Admission.Answer.FOUNDS) {
+                emptyRounds++;
+            }
+            if (emptyRounds > EMPTY_ROUNDS_MAX) {
+                throw new StoreMissingException(config);
+            }
+            switch (answer) {
+                case FOUNDS -> {
+                    if (cluster == Cluster.MAY_BE_NEW) {
+                        member.join();
+                        return true;
+                    }
+                }
                 case ADMITTED -> {
                     member.join();
                     return true;
@@ -145,7 +178,9 @@ final class MemberBootstrap implements AutoCloseable {
                                         .addKeyValue("peer", peer)
                                         .addKeyValue("reason", why)
                                         .log(
-                                                "data directory is empty; waiting for a peer before bootstrapping"));
+                                                cluster == Cluster.EXISTS
+                                                        ? "data directory is empty; mount its disk if that is missing; waiting for a peer with data"
+                                                        : "data directory is empty; waiting for a peer before bootstrapping"));
     }
 
     private MemberRefusedException refused(String why, boolean dataLost) {

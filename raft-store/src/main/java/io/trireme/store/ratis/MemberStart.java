@@ -117,6 +117,10 @@ record MemberStart(
         return !hasLog && !config.joins() && config.peers().size() > 1;
     }
 
+    boolean foundsAlone() {
+        return !hasLog && !config.joins() && !waits();
+    }
+
     /** Who may have got this member's vote, as far as is known. */
     private Set<String> voters() {
         return Stream.concat(

@@ -44,6 +44,7 @@ import io.trireme.store.core.StateHash;
 import io.trireme.store.core.StateHead;
 import io.trireme.store.core.StateReader;
 import io.trireme.store.health.Health;
+import io.trireme.store.ratis.MemberBootstrap.Cluster;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.Closing;
 import io.trireme.store.ratis.files.DataDisk;
@@ -51,6 +52,7 @@ import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.DiskFullException;
 import io.trireme.store.ratis.files.LastRepair;
+import io.trireme.store.ratis.files.StoreMissingException;
 import io.trireme.store.ratis.history.HistoryGuard;
 import io.trireme.store.ratis.leader.EntryDelivery;
 import io.trireme.store.ratis.leader.LeaderHistory;
@@ -128,29 +130,59 @@ public final class RatisStore implements Store {
      * @throws DiskFullException if the disk has too little free space
      */
     public static RatisStore open(StoreConfig config, MetricRegistry metrics) {
+        return open(config, metrics, Cluster.MAY_BE_NEW);
+    }
+
+    /**
+     * As {@link #open}, for a cluster that is known to exist. A member without data may repair
+     * itself or be added, but founds no cluster.
+     *
+     * @throws StoreMissingException if it would; also as a {@link #fault}, once the peers turn out
+     *     to have no data either
+     */
+    public static RatisStore reopen(StoreConfig config, MetricRegistry metrics) {
+        // Create nothing below the mount point of a missing disk.
+        if (config.peers().size() == 1
+                && !config.joins()
+                && !DataFolder.isClaimed(config.dataFolder())) {
+            throw new StoreMissingException(config);
+        }
+        return open(config, metrics, Cluster.EXISTS);
+    }
+
+    private static RatisStore open(StoreConfig config, MetricRegistry metrics, Cluster cluster) {
         var disk = DataDisk.of(config.dataFolder());
         disk.requireRoom();
         try {
-            return open(config, disk, metrics);
+            return open(config, disk, metrics, cluster);
         } catch (RuntimeException e) {
             throw disk.findFull(e).<RuntimeException>map(full -> full).orElse(e);
         }
     }
 
-    private static RatisStore open(StoreConfig config, DataDisk disk, MetricRegistry metrics) {
+    private static RatisStore open(
+            StoreConfig config, DataDisk disk, MetricRegistry metrics, Cluster cluster) {
         var start = SelfRepair.prepare(config, InstantSource.system());
+        if (cluster == Cluster.EXISTS && start.foundsAlone()) {
+            throw new StoreMissingException(config);
+        }
         DataFolder folder = start.folder();
         RocksRows rows = RocksRows.open(folder.state(), folder.library(), config.limits());
         try {
             start.replayApplied(rows);
-            return new RatisStore(start, disk, rows, metrics);
+            return new RatisStore(start, disk, rows, metrics, cluster);
         } catch (RuntimeException | Error e) {
             rows.close();
             throw e;
         }
     }
 
-    private RatisStore(MemberStart start, DataDisk disk, RocksRows rows, MetricRegistry registry) {
+    private RatisStore(
+            MemberStart start,
+            DataDisk disk,
+            RocksRows rows,
+            MetricRegistry registry,
+            Cluster cluster) {
         this.config = start.config();
         this.folder = start.folder();
         this.disk = disk;
@@ -224,7 +256,7 @@ public final class RatisStore implements Store {
         this.upgrade = new VersionUpgrade(member, folder::clusterVersion, proposer::propose);
         this.versionWatch = upgrade.watch(config.self(), this::onFault);
         this.participation =
-                MemberBootstrap.start(config, member, proposer::propose, this::onFault);
+                MemberBootstrap.start(config, cluster, member, proposer::propose, this::onFault);
         member.monitorHealth(this::onFault);
         this.historyWatch = new HistoryWatch(start, member, own, histories, this::onFault);
         this.commits = registry.timer("store.commit");

@@ -23,6 +23,7 @@ import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.MemberRefusedException;
+import io.trireme.store.ratis.files.StoreMissingException;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -284,5 +285,22 @@ class EmptyVoterIT {
         DataFolder.deleteTree(group.dataFolder(id).resolve("state"));
         var refused = assertThrows(DataFolderException.class, () -> group.open(id));
         assertTrue(refused.getMessage().contains("is missing"), refused.getMessage());
+    }
+
+    @Test
+    void membersThatAllLostTheirDataDoNotFoundTheirClusterAgain() {
+        try (var one = reopen(first);
+                var two = reopen(second);
+                var three = reopen(third)) {
+            for (RatisStore store : List.of(one, two, three)) {
+                until(() -> store.fault().isDone());
+                assertInstanceOf(StoreMissingException.class, store.fault().join());
+                assertEquals(0, store.status().term());
+            }
+        }
+    }
+
+    private RatisStore reopen(String id) {
+        return RatisStore.reopen(group.config(id), new MetricRegistry());
     }
 }

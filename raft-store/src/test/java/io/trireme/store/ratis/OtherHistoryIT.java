@@ -1,6 +1,5 @@
 package io.trireme.store.ratis;
 
-import io.trireme.store.ratis.membership.MemberAddresses;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -29,6 +28,7 @@ import io.trireme.store.ratis.config.StoreUpkeep;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.Enrollment;
+import io.trireme.store.ratis.membership.MemberAddresses;
 import io.trireme.store.ratis.transport.Calls;
 import io.trireme.store.ratis.transport.PeerClient;
 import io.trireme.store.ratis.transport.PeerProtocol;

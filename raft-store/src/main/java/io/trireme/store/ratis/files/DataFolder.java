@@ -88,6 +88,11 @@ public final class DataFolder {
         return new DataFolder(root);
     }
 
+    /** Whether a member may have used a directory. One that cannot be read counts as used. */
+    public static boolean isClaimed(Path root) {
+        return !Files.notExists(root.resolve(IDENTITY));
+    }
+
     /** Whose a folder is. */
     public record Identity(String clusterId, String member) {}
 

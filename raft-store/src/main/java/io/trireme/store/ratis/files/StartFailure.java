@@ -63,6 +63,7 @@ public final class StartFailure {
             case MemberRemovedException e -> e.getMessage();
             case MemberRefusedException e -> e.getMessage();
             case DataFolderException e -> e.getMessage();
+            case StoreMissingException e -> e.getMessage();
             case DiskFullException e -> e.getMessage();
             default -> "fatal store error: " + fault;
         };

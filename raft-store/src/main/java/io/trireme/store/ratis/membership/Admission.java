@@ -57,6 +57,8 @@ public final class Admission {
     public enum Answer {
         UNKNOWN,
         ADMITTED,
+        /** A majority has no data, so they and this member would found the group. */
+        FOUNDS,
         /** It took part with another folder. */
         LOST,
         /** The group goes on without it. */
@@ -75,7 +77,7 @@ public final class Admission {
                     .log("data directory is empty; asking peers whether this member is new");
         }
         return switch (plan) {
-            case FirstStart.Found _ -> Answer.ADMITTED;
+            case FirstStart.Found _ -> Answer.FOUNDS;
             case FirstStart.Wait _ -> Answer.UNKNOWN;
             case FirstStart.Ask(var leader) -> enroll(leader);
         };
@@ -84,6 +86,11 @@ public final class Admission {
     /** Whether peers hold entries, and none of them can say who leads. */
     public boolean missesLeader() {
         return seen instanceof FirstStart.Wait(boolean holding) && holding;
+    }
+
+    /** Whether a peer held entries in the last round. */
+    public boolean seesData() {
+        return answers.stream().anyMatch(FirstStart.Holding.class::isInstance);
     }
 
     /** The peers that were of no use in the last round, and why. */
