@@ -362,12 +362,11 @@ public final class RestorePoint {
      */
     public void installData(ServerConfig config, Revision first) throws IOException {
         boolean _ = saveEncryptionKeys(EncryptionKey.file(config.pkiDir()));
+        var member = StoreSettings.of(config);
         var found =
-                RestoredMember.make(
-                        StoreSettings.of(config),
-                        file(),
-                        first,
-                        drill ? Drill::filter : Optional::of);
+                drill
+                        ? RestoredMember.makeDrill(member, file(), first, Drill::filter)
+                        : RestoredMember.make(member, file(), first);
         if (!found.equals(summary())) {
             throw new ConfigException(
                     "%s was changed while it was being restored; delete %s"

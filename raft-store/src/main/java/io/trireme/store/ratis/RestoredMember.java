@@ -53,12 +53,15 @@ public final class RestoredMember {
 
     private final StoreConfig config;
     private final DataFolder folder;
-    private final Function<KeyValue, Optional<KeyValue>> filter;
+
+    /** Present for a drill. */
+    private final Optional<Function<KeyValue, Optional<KeyValue>>> filter;
 
     /**
      * @param config with the temporary directory as its data directory
      */
-    private RestoredMember(StoreConfig config, Function<KeyValue, Optional<KeyValue>> filter) {
+    private RestoredMember(
+            StoreConfig config, Optional<Function<KeyValue, Optional<KeyValue>>> filter) {
         this.filter = filter;
         this.config = config;
         this.folder = DataFolder.open(config);
@@ -78,19 +81,29 @@ public final class RestoredMember {
      */
     public static BackupSummary make(StoreConfig config, Path file, Revision first)
             throws IOException {
-        return make(config, file, first, Optional::of);
+        return make(config, file, first, Optional.empty());
     }
 
     /**
-     * As {@link #make(StoreConfig, Path, Revision)}, with some entries changed or left out.
+     * As {@link #make(StoreConfig, Path, Revision)}, with some entries changed or left out. The new
+     * cluster records no ancestors, so no server or node takes it for the successor of its own.
      *
      * @param filter must be the same on all members, and must not change an entry's key
      */
-    public static BackupSummary make(
+    public static BackupSummary makeDrill(
             StoreConfig config,
             Path file,
             Revision first,
             Function<KeyValue, Optional<KeyValue>> filter)
+            throws IOException {
+        return make(config, file, first, Optional.of(filter));
+    }
+
+    private static BackupSummary make(
+            StoreConfig config,
+            Path file,
+            Revision first,
+            Optional<Function<KeyValue, Optional<KeyValue>>> filter)
             throws IOException {
         Path target = config.dataFolder().toAbsolutePath();
         requireFree(target);
@@ -189,7 +202,7 @@ public final class RestoredMember {
 
         @Override
         public void key(KeyValue entry) {
-            Optional<KeyValue> kept = filter.apply(entry);
+            Optional<KeyValue> kept = filter.orElse(Optional::of).apply(entry);
             if (!kept.equals(Optional.of(entry))) {
                 filtered++;
             }
@@ -208,7 +221,9 @@ public final class RestoredMember {
             long hash = HexFormat.fromHexDigitsToLong(summary.sha256().substring(0, 16)) + filtered;
             put(rows -> VersionRow.seed(rows, summary.clusterVersion()));
             put(rows -> seed.putHead(rows, first, hash));
-            Ancestors.seed(batch, config.clusterId(), summary.origin().clusterId(), ancestors);
+            if (filter.isEmpty()) {
+                Ancestors.seed(batch, config.clusterId(), summary.origin().clusterId(), ancestors);
+            }
             batch.put(Applied.ROW, Applied.encode(BASE));
             write();
         }

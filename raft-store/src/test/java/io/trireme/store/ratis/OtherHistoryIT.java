@@ -63,6 +63,7 @@ import java.util.concurrent.Callable;
 @Timeout(180)
 class OtherHistoryIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Revision FIRST = new Revision(1_000_000_000);
     private static final String FORKED = "run `trireme recover` here";
     private static final String REPLACED = "was replaced by a recovery or restore";
 
@@ -182,6 +183,13 @@ class OtherHistoryIT {
             group.open(returning);
             put("production", 1);
         }
+        StoreConfig inPlace = alone("in-place", group.config(third).peers().get(third));
+        RestoredMember.makeDrill(inPlace, folder.resolve("drill.backup"), FIRST, Optional::of);
+        try (var _ = open(inPlace)) {
+            group.close(returning);
+            group.open(returning);
+            put("production", 1);
+        }
         group.close(returning);
 
         try (var recovered = recoverThird("recovered", group.config(third).peers().get(third))) {
@@ -281,15 +289,17 @@ class OtherHistoryIT {
         try (var survivor = SurvivingMember.open(group.dataFolder(third))) {
             survivor.backup(folder.resolve("scratch"), backup, Instant.EPOCH);
         }
-        var config =
-                new StoreConfig(
-                        clusterId,
-                        third,
-                        Map.of(third, address),
-                        folder.resolve(clusterId),
-                        group.config(third).tls());
-        RestoredMember.make(config, backup, new Revision(1_000_000_000));
-        return open(config);
+        RestoredMember.make(alone(clusterId, address), backup, FIRST);
+        return open(alone(clusterId, address));
+    }
+
+    private StoreConfig alone(String clusterId, InetSocketAddress address) {
+        return new StoreConfig(
+                clusterId,
+                third,
+                Map.of(third, address),
+                folder.resolve(clusterId),
+                group.config(third).tls());
     }
 
     private static void assertStops(RatisStore store, String reason) {
