@@ -127,6 +127,11 @@ public final class Archive implements AutoCloseable {
         return new LocalHistory(files, this::awaitCurrent, encryption::pastKeys);
     }
 
+    /** Takes other credentials for the off-site archive that it has. */
+    public void useUrl(ArchiveUrl samePlace) {
+        uploader.orElseThrow().useUrl(samePlace);
+    }
+
     public MetricSource metrics() {
         return new ArchiveMetrics(this);
     }

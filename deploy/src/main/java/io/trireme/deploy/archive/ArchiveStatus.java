@@ -53,6 +53,7 @@ public record ArchiveStatus(
      * @param uploader whether it is this server's turn to upload
      * @param newest the time up to which all changes are off site, if this server uploads
      * @param intervalMillis the pause between uploads; empty from an older server
+     * @param keepsDeletedFiles whether the bucket only hid the last file that this server deleted
      */
     public record OffSite(
             boolean uploader,
@@ -62,7 +63,8 @@ public record ArchiveStatus(
             Optional<Instant> rehearsed,
             String rehearsalProblem,
             long purged,
-            Optional<Long> intervalMillis) {}
+            Optional<Long> intervalMillis,
+            Optional<Boolean> keepsDeletedFiles) {}
 
     /** What an operator should act on. */
     public List<String> warnings(String server, Instant now) {
@@ -147,6 +149,17 @@ public record ArchiveStatus(
     /** A time far in the future, from a wrong clock, must not keep a warning until then. */
     static boolean isRecent(Instant time, Instant now) {
         return Duration.between(time, now).abs().compareTo(RECENT) < 0;
+    }
+
+    /** It is no warning, because the archive has no right to read the bucket's lifecycle rules. */
+    public static Optional<String> findVersioningNote(Map<String, ArchiveStatus> servers) {
+        return servers.values().stream()
+                .flatMap(own -> own.offSite.stream())
+                .filter(own -> own.keepsDeletedFiles.orElse(false))
+                .findFirst()
+                .map(
+                        _ ->
+                                "The bucket is versioned: it keeps expired and purged files until a lifecycle rule deletes noncurrent versions and delete markers.");
     }
 
     /** The first text that is not empty, if any. */

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
@@ -69,6 +70,8 @@ final class Uploader implements AutoCloseable {
 
     private volatile Optional<Instant> lastGap = Optional.empty();
     private volatile long purged;
+    private volatile ArchiveUrl url;
+    private final AtomicBoolean reconnect = new AtomicBoolean();
 
     /**
      * @param pauseReason why the server's own archive takes no changes; empty if it does
@@ -81,6 +84,7 @@ final class Uploader implements AutoCloseable {
         this.rehearsal = new Rehearsal(parts, "rehearsed-off-site");
         this.turn = new UploadTurn(parts.store(), this::isAble);
         this.sealRequest = new SealRequest(parts.store());
+        this.url = settings.offSite().orElseThrow();
         this.uploadPause = new Countdown(settings.uploadInterval());
     }
 
@@ -95,7 +99,14 @@ final class Uploader implements AutoCloseable {
     }
 
     private ArchiveUrl url() {
-        return settings.offSite().orElseThrow();
+        return url;
+    }
+
+    /** The next upload connects again, with this URL of the same place. */
+    void useUrl(ArchiveUrl next) {
+        url = next;
+        reconnect.set(true);
+        changes.wake();
     }
 
     ArchiveStatus.OffSite status() {
@@ -108,7 +119,8 @@ final class Uploader implements AutoCloseable {
                 rehearsal.findLast(),
                 mine ? rehearsal.problem() : "",
                 purged,
-                Optional.of(settings.uploadInterval().toMillis()));
+                Optional.of(settings.uploadInterval().toMillis()),
+                transfer.map(held -> held.remote().source().storage().keepsDeletedFiles()));
     }
 
     Optional<String> findWarning() {
@@ -152,7 +164,7 @@ final class Uploader implements AutoCloseable {
     }
 
     private Duration upload() throws IOException, InterruptedException {
-        if (!turn.isMine()) {
+        if (reconnect.getAndSet(false) || !turn.isMine()) {
             release();
             return POLL;
         }

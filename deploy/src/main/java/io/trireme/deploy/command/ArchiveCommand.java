@@ -101,6 +101,7 @@ public final class ArchiveCommand implements Runnable {
                         warnings.addAll(own.warnings(name, now));
                     });
             ArchiveStatus.findKeyMismatch(servers).ifPresent(warnings::add);
+            ArchiveStatus.findVersioningNote(servers).ifPresent(notes::add);
             warnings.forEach(warning -> notes.add("warning: " + warning));
             print(
                     output,
@@ -209,6 +210,7 @@ public final class ArchiveCommand implements Runnable {
                                                 .formatted(name, revision)
                                         : "The archive of %s is off, so it was not purged. If it was on before, delete it from backup-dir.\n"
                                                 .formatted(name)));
+        ArchiveStatus.findVersioningNote(servers).ifPresent(note -> text.append(note).append('\n'));
         return text
                 + "A server that is down purges when it returns. Scheduled backups are not changed.";
     }

@@ -323,7 +323,7 @@ public final class Server implements AutoCloseable {
         api.followHealth(store::health);
         certificates.onChange(config.apiCertificate(), api::reloadTls);
         parts.add(certificates).start();
-        settings.start(api, fault);
+        settings.start(api, archive, fault);
         monitor.start(api::failingChecks);
         virtualIp.holdWhile(api::ready, () -> store.health().shouldYield());
 

@@ -5,6 +5,7 @@ import io.trireme.apiserver.http.ServerStartException;
 import io.trireme.apiserver.server.ApiServer;
 import io.trireme.deploy.archive.Archive;
 import io.trireme.deploy.certificates.ApiCertificateNames;
+import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.CertificateNames;
 import io.trireme.deploy.config.ClusterSettings;
 import io.trireme.deploy.config.ConfigException;
@@ -35,6 +36,7 @@ import java.util.function.UnaryOperator;
  */
 final class SettingsWiring implements SettingsTarget, AutoCloseable {
     private final CompletableFuture<ApiServer> api = new CompletableFuture<>();
+    private final CompletableFuture<Archive> archive = new CompletableFuture<>();
 
     // Set while the server opens, before the API server is.
     private Optional<SettingsFollower> follower = Optional.empty();
@@ -84,8 +86,9 @@ final class SettingsWiring implements SettingsTarget, AutoCloseable {
                 .isPresent();
     }
 
-    void start(ApiServer opened, CompletableFuture<Throwable> fault) {
+    void start(ApiServer opened, Archive started, CompletableFuture<Throwable> fault) {
         api.complete(opened);
+        archive.complete(started);
         follower.ifPresent(one -> one.start(this::isChanging, fault::complete));
     }
 
@@ -124,6 +127,12 @@ final class SettingsWiring implements SettingsTarget, AutoCloseable {
                 var file = next.authentication().configFile();
                 yield file.isPresent() && api.join().authentication().canSwitchTo(file.get());
             }
+            case ClusterSettings.ARCHIVE_URL ->
+                    parts.config().backups().archive().offSite().orElse(null)
+                                    instanceof ArchiveUrl.S3 running
+                            && next.backups().archive().offSite().orElse(null)
+                                    instanceof ArchiveUrl.S3 wanted
+                            && running.isSamePlace(wanted);
             default -> false;
         };
     }
@@ -139,6 +148,8 @@ final class SettingsWiring implements SettingsTarget, AutoCloseable {
                     api.join()
                             .authentication()
                             .switchTo(next.authentication().configFile().orElseThrow());
+            case ClusterSettings.ARCHIVE_URL ->
+                    archive.join().useUrl(next.backups().archive().offSite().orElseThrow());
             default -> throw new IllegalArgumentException(key + " needs a restart");
         }
     }

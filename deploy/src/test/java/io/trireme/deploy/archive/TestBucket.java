@@ -35,7 +35,7 @@ public final class TestBucket implements AutoCloseable {
         }
     }
 
-    /** Starts it again after {@link #close}. Only this password is valid then. */
+    /** Starts it again after {@link #stop}. Only this password is valid then. */
     public void start(String password) throws IOException {
         var command =
                 new ProcessBuilder(
@@ -84,6 +84,10 @@ public final class TestBucket implements AutoCloseable {
 
     @Override
     public void close() {
+        stop();
+    }
+
+    public void stop() {
         process.destroyForcibly().onExit().join();
     }
 }

@@ -28,6 +28,7 @@ final class ArchivePurgeTest {
                         Optional.empty(),
                         "",
                         purgedOffSite,
+                        Optional.empty(),
                         Optional.empty());
         return new ArchiveStatus(
                 off,

@@ -462,6 +462,7 @@ final class ClusterDocumentsTest {
                         Optional.empty(),
                         "",
                         0,
+                        Optional.empty(),
                         Optional.empty());
         var archive =
                 new ArchiveStatus(
