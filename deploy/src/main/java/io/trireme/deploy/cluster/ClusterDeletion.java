@@ -2,16 +2,16 @@ package io.trireme.deploy.cluster;
 
 import io.trireme.api.io.Durable;
 import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.pki.DurableFile;
+import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.deploy.pki.RecoveryKeys;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** The deletion of a local cluster's directory, which spares what is not the cluster's alone. */
 record ClusterDeletion(LocalCluster cluster) {
@@ -32,11 +32,11 @@ record ClusterDeletion(LocalCluster cluster) {
     List<String> run() throws IOException {
         Path directory = cluster.folder();
         var notes = new ArrayList<String>();
-        keepRecoveryKey()
-                .ifPresent(
+        keepRecoveryKeys()
+                .forEach(
                         copy ->
                                 notes.add(
-                                        "kept the key of the backups outside the directory in "
+                                        "kept a key of the backups outside the directory in "
                                                 + copy));
         Path record = directory.resolve(EARLIER);
         List<String> earlier =
@@ -58,18 +58,21 @@ record ClusterDeletion(LocalCluster cluster) {
         return notes;
     }
 
-    private Optional<Path> keepRecoveryKey() throws IOException {
-        Path key = RecoveryKey.file(cluster.pkiFolder());
-        if (Files.notExists(key)
-                || cluster.layout().servers().stream().noneMatch(this::mayHaveBackupsElsewhere)) {
-            return Optional.empty();
+    private List<Path> keepRecoveryKeys() throws IOException {
+        // `store backup` leaves this file.
+        boolean needed =
+                Files.exists(EncryptionKey.besideLocalCluster(cluster.pkiFolder()))
+                        || cluster.layout().servers().stream()
+                                .anyMatch(this::mayHaveBackupsElsewhere);
+        var copies = new ArrayList<Path>();
+        if (needed) {
+            for (RecoveryKey key : RecoveryKeys.ofServer(cluster.pkiFolder()).all()) {
+                Path copy = Path.of("%s.recovery-%s.key".formatted(cluster.folder(), key.id()));
+                key.write(copy);
+                copies.add(copy);
+            }
         }
-        Path copy =
-                Path.of(
-                        "%s.recovery-%s.key"
-                                .formatted(cluster.folder(), cluster.layout().clusterId()));
-        DurableFile.write(copy, Files.readAllBytes(key), true);
-        return Optional.of(copy);
+        return copies;
     }
 
     private boolean mayHaveBackupsElsewhere(ClusterLayout.Member server) {

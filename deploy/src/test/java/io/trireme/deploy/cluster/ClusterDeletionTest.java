@@ -3,7 +3,9 @@ package io.trireme.deploy.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.deploy.pki.RecoveryKeys;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,5 +50,21 @@ final class ClusterDeletionTest {
         assertEquals(1, left().size());
         assertEquals(key, Files.readString(left().getFirst()));
         assertTrue(notes.getFirst().endsWith(left().getFirst().toString()), notes::toString);
+    }
+
+    @Test
+    void currentAndRetiredKeysOfAManualBackupStay() throws IOException {
+        var cluster = LocalCluster.forThisProcess(directory.resolve("c"), 1);
+        Files.createFile(EncryptionKey.besideLocalCluster(cluster.pkiFolder()));
+
+        RecoveryKeys.replace(cluster.pkiFolder(), RecoveryKey.generate());
+        var keys = RecoveryKeys.ofServer(cluster.pkiFolder()).all();
+
+        assertEquals(2, cluster.delete().size());
+
+        for (RecoveryKey key : keys) {
+            assertEquals(
+                    key, RecoveryKey.read(directory.resolve("c.recovery-" + key.id() + ".key")));
+        }
     }
 }
