@@ -1,5 +1,6 @@
 package io.trireme.deploy;
 
+import io.trireme.deploy.join.OwnServerTokens;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -312,13 +313,7 @@ final class AgentIT {
 
     @Test
     void tokenCreatePrintsACommandThatJoins() throws Exception {
-        Path config = cluster.kubeconfig().resolveSibling("server-1/server.yaml");
-        Path copy = data.resolve("server.yaml");
-        Files.writeString(
-                copy,
-                Files.readString(config)
-                        .replaceFirst(
-                                "api-bind: .*", "api-bind: " + cluster.address().getAuthority()));
+        Path copy = copyServerConfig();
         var run = new CommandRun();
         assertEquals(
                 0, run.run("token", "create", "--config=" + copy, "--ttl=5m"), run.err::toString);
@@ -442,11 +437,7 @@ final class AgentIT {
         assertTrue(access.findUnexpiredTls(Instant.now()).isPresent());
         assertTrue(
                 access.findUnexpiredTls(first.getNotAfter().toInstant().plusSeconds(1)).isEmpty());
-        var failure =
-                assertThrows(
-                        AgentConfigException.class,
-                        () -> open(config("expired", NO_TOKEN, cluster.address()), 400));
-        assertTrue(failure.getMessage().contains("certificate expired at"), failure::getMessage);
+        
         try (var agent =
                 open(config("expired", () -> Optional.of(token), cluster.address()), 400)) {
             assertEquals("system:node:expired", whoAmI(agent).path("username").asString());
@@ -454,7 +445,34 @@ final class AgentIT {
         }
     }
 
-    /** Creates the Node as an agent's kubelet does, and waits until the claim is bound to it. */
+    @ParameterizedTest @ValueSource(ints = {400, -400})
+void agentWithAWrongClockNeedsNoToken(int daysAhead) throws Exception {
+String name = "clock" + daysAhead;
+join(name).close();
+try (var agent = open(config(name, NO_TOKEN, cluster.address()), daysAhead)) {
+assertEquals("system:node:" + name, whoAmI(agent).path("username").asString()); } }
+
+@ParameterizedTest @ValueSource(ints = {400, -400})
+void serversAgentReplacesACertificateThatIsOutOfDate(int issuedDaysAhead) throws Exception {
+String name = "own" + issuedDaysAhead;
+join(name).close();
+Path pki = cluster.ca().getParent();
+var subject = new CertificateAuthority.Subject("system:node:" + name, List.of("system:nodes"), List.of(), false, true);
+CertificateAuthority.openOrCreate(pki, "ca", Instant.now()).issue(data, "old", subject, Instant.now().plus(Duration.ofDays(issuedDaysAhead)));
+Files.writeString(certificateFile(), Files.readString(data.resolve("old.crt")) + Files.readString(data.resolve("old.key")));
+var tokens = new OwnServerTokens(NO_TOKEN, data.resolve("server.yaml"), InstantSource.system());
+
+try (var agent = open(config(name, tokens, cluster.address()), 0)) {
+assertFalse(whoAmI(agent).has("username"));
+copyServerConfig();
+await().atMost(LIMIT).until(() -> whoAmI(agent).has("username"));
+storedCertificate().checkValidity(); } }
+
+private Path copyServerConfig() throws IOException {
+Path config = cluster.kubeconfig().resolveSibling("server-1/server.yaml");
+return Files.writeString(data.resolve("server.yaml"), Files.readString(config).replaceFirst("api-bind: .*", "api-bind: " + cluster.address().getAuthority())); }
+
+/** Creates the Node as an agent's kubelet does, and waits until the claim is bound to it. */
     private static void register(String name) throws InterruptedException {
         var node =
                 new NodeBuilder()

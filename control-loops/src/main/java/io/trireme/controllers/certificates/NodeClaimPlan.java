@@ -100,7 +100,7 @@ record NodeClaimPlan(NodeClaim stored, String nodeUid, String kubeletVersion, In
                                 + NodeClaim.remedies(request.node()));
     }
 
-    /** The claim with the request's certificate, whose {@code notBefore} is its last issue time. */
+    /** The claim with the request's certificate. */
     NodeClaim afterSigning(NodeClientRequest request) {
         NodeClaim claim = current();
         boolean newHolder =
@@ -113,6 +113,16 @@ record NodeClaimPlan(NodeClaim stored, String nodeUid, String kubeletVersion, In
                         claim.lastIssued().plusSeconds(newHolder ? 1 : 0));
         return new NodeClaim(
                 newHolder ? issued : claim.validFrom(), issued, nodeUid, request.uid());
+    }
+
+    /**
+     * The {@code notBefore} of that certificate. An earlier one from a fast clock does not delay
+     * it.
+     */
+    Instant notBefore(NodeClaim signed) {
+        return signed.lastIssued().isAfter(now)
+                ? max(issueTime(), signed.validFrom())
+                : signed.lastIssued();
     }
 
     private boolean isFromHolder(NodeClientRequest request) {

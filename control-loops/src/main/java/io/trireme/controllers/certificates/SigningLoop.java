@@ -127,7 +127,8 @@ public final class SigningLoop {
             return Optional.empty();
         }
         NodeClaim next = claim.plan().afterSigning(asked);
-        if (next.lastIssued().isAfter(term.clock().instant())) {
+        Instant notBefore = claim.plan().notBefore(next);
+        if (notBefore.isAfter(term.clock().instant())) {
             term.events()
                     .warning(
                             request,
@@ -138,7 +139,7 @@ public final class SigningLoop {
             return Optional.of(SigningPlan.BACKDATE);
         }
         claim.write(term, next);
-        sign(request, new CertificateTerms(next.lastIssued(), terms.notAfter(), terms.usages()));
+        sign(request, new CertificateTerms(notBefore, terms.notAfter(), terms.usages()));
         return Optional.empty();
     }
 

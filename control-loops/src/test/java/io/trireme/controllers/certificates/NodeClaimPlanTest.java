@@ -139,4 +139,18 @@ final class NodeClaimPlanTest {
                 new NodeClaimPlan(deleted.current(), "", "", NOW.plus(Duration.ofDays(365)))
                         .current());
     }
+
+    @Test
+    void holderOfACertificateFromAFastClockGetsOneThatIsValidNow() {
+        Instant future = NOW.plus(Duration.ofDays(400));
+        var plan =
+                new NodeClaimPlan(new NodeClaim(JOINED, future, "uid", "first"), "uid", AGENT, NOW);
+
+        var next =
+                plan.afterSigning(
+                        new NodeClientRequest("a", "n", false, Optional.of(future), false, false));
+
+        assertEquals(NOW.minus(SigningPlan.BACKDATE), plan.notBefore(next));
+        assertEquals(future, next.lastIssued());
+    }
 }

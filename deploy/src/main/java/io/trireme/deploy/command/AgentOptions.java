@@ -6,6 +6,8 @@ import io.trireme.api.text.TextFiles;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.DefaultRoute;
 import io.trireme.deploy.config.Values;
+import io.trireme.deploy.install.MachineFiles;
+import io.trireme.deploy.join.OwnServerTokens;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.agent.AgentConfigException;
 import io.trireme.node.agent.BootstrapToken;
@@ -27,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -204,7 +207,13 @@ final class AgentOptions {
                 new JoinConfig(
                         servers,
                         Optional.ofNullable(caHash).map(CaHash::parse),
-                        tokenSource(),
+                        dataDirectory.equals(MachineFiles.SYSTEM.agentData())
+                                        && MachineFiles.SYSTEM.isInstalled()
+                                ? new OwnServerTokens(
+                                        tokenSource(),
+                                        MachineFiles.SYSTEM.serverConfig(),
+                                        InstantSource.system())
+                                : tokenSource(),
                         Duration.ofSeconds(joinTimeoutSeconds)),
                 dataDirectory,
                 nodeName == null ? hostName() : nodeName,

@@ -109,15 +109,23 @@ public final class Join {
                 spec.server() ? machine.files().serverConfig() : machine.files().agentEnv());
     }
 
-    /** Applies a new address of the worker or of its server. */
+    /** Applies a new token, and a new address of the worker or of its server. */
     private void updateWorker() throws IOException, InterruptedException {
+        var access = new AgentAccess(machine.files().agentData(), spec.name());
+        boolean expired =
+                access.findTls().isPresent() && access.findUnexpiredTls(machine.now()).isEmpty();
+        if (expired) {
+            // Check the token and the clock here, because the agent would only keep retrying.
+            var _ = prepare(true);
+            MachineFiles.write(machine.files().agentToken(), token.bootstrap().text() + "\n");
+        }
         boolean added = addServerIfUnknown();
         boolean edited = new WorkerAddress(machine.files()).update(spec.address(), addressChosen);
         boolean moved = edited || servesOldAddress();
         if (moved) {
             machine.report("The node's address is " + workerAddress() + ".");
         }
-        if ((added || moved) && machine.services().isRunning(Service.AGENT)) {
+        if ((expired || added || moved) && machine.services().isRunning(Service.AGENT)) {
             machine.services().restart(Service.AGENT);
         }
     }

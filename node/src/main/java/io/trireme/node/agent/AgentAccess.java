@@ -52,10 +52,10 @@ public final class AgentAccess {
                 : Optional.empty();
     }
 
-    /** As {@link #findTls}, but also empty until the agent has replaced an expired certificate. */
+    /** As {@link #findTls}, but also empty while the certificate is expired or not valid yet. */
     public Optional<SSLContext> findUnexpiredTls(Instant now) throws IOException {
         Path file = state.resolve(NodeCertificate.client(nodeName).fileName());
-        return Files.exists(file) && !Credential.parse(Files.readAllBytes(file)).isExpired(now)
+        return Files.exists(file) && Credential.findDateProblem(Credential.parse(Files.readAllBytes(file)).certificate(), now).isEmpty()
                 ? findTls()
                 : Optional.empty();
     }

@@ -5,6 +5,7 @@ import io.trireme.api.io.SslContexts;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -57,6 +58,13 @@ final class ApiTls {
         List<X509Certificate> selected = cas.select(List.of(chain));
         if (selected.isEmpty()) {
             throw new CertificateException("there is no cluster CA to verify the server with");
+        }
+        Optional<String> dates = Credential.findDateProblem(chain[0], Instant.now());
+        if (dates.isPresent()) {
+            throw new CertificateException(
+                    "the server's certificate "
+                            + dates.get()
+                            + "; check both machines' clocks with `timedatectl`");
         }
         SslContexts.trusting(selected).checkServerTrusted(chain, type);
         if (!names(chain[0]).contains(API_SERVER_NAME)) {

@@ -108,14 +108,20 @@ final class CertificateRotation implements AutoCloseable {
     private void run(Optional<Credential> initial, Issuer issuer, Consumer<Credential> user)
             throws InterruptedException {
         Optional<Credential> current = initial;
+        // If a new certificate is not valid yet either, this clock is slow, and another is no use.
+        boolean clockAgreed = true;
         while (true) {
             Instant due = current.map(one -> one.rotationTime(random)).orElse(Instant.MIN);
-            while (clock.instant().isBefore(due) && !isRevoked(current) && !isOutdated()) {
+            while (clock.instant().isBefore(due)
+                    && !isRevoked(current)
+                    && !isOutdated()
+                    && !(clockAgreed && current.orElseThrow().isNotYetValid(clock.instant()))) {
                 wakeup.await(CHECK_INTERVAL);
             }
             trustChanges.drainPermits();
             Credential next = renew(current, issuer);
             current = Optional.of(next);
+            clockAgreed = !next.isNotYetValid(clock.instant());
             user.accept(next);
             inUse = current;
             log.atInfo()

@@ -1,5 +1,9 @@
 package io.trireme.node.agent;
 
+import java.nio.file.NoSuchFileException;
+import io.trireme.client.ApiClientException;
+import io.trireme.client.ApiCall;
+import io.trireme.client.ApiUnreachableException;
 import io.trireme.api.nodeclaim.NodeClaim;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiTransport;
@@ -26,7 +30,9 @@ final class ClusterConnection implements AutoCloseable {
     /** After this time a renewal starts over, and notices if the certificate has expired. */
     private static final Duration RENEWAL_TIMEOUT = Duration.ofMinutes(15);
 
-    private final JoinConfig config;
+    private static final Duration TOKEN_POLL = Duration.ofSeconds(2);
+
+private final JoinConfig config;
     private final NodeCertificate certificate;
     private final boolean besideKubelet;
     private final DataDirectory directory;
@@ -50,15 +56,13 @@ final class ClusterConnection implements AutoCloseable {
         Optional<Credential> stored = findStored();
         // Before any connection, so that a missing or malformed token is reported at once.
         Optional<BootstrapToken> token =
-                stored.isPresent() && !stored.get().isExpired(clock.instant())
-                        ? Optional.empty()
-                        : Optional.of(requireToken(whyExpired(stored)));
+                stored.isPresent() ? Optional.empty() : Optional.of(requireToken("this node has not joined a cluster yet"));
         this.trust = TrustStore.open(config, directory, deadline);
         this.rotation = new CertificateRotation(certificate, directory, trust, clock, random);
         // A certificate of a dropped CA is replaced in the background, so the pods keep their
         // agent.
         Credential credential =
-                token.isEmpty() ? stored.get() : join(token.get(), stored, deadline);
+                token.isEmpty() ? replaceIfExpired(stored.get(), deadline) : join(token.get(), stored, deadline);
         this.balancer =
                 ApiBalancer.open(
                         servers::candidates, connector(credential), ApiBalancer.Timing.DEFAULT);
@@ -110,27 +114,21 @@ final class ClusterConnection implements AutoCloseable {
         return stored;
     }
 
-    private boolean isValid(Optional<Credential> credential) {
-        return credential.isPresent()
-                && !credential.get().isExpired(clock.instant())
-                && !rotation.isRevoked(credential)
-                && !trust.isDropped(credential.get());
-    }
+/** Without a valid token the agent starts all the same: the clock may only be wrong. */
+private Credential replaceIfExpired(Credential stored, Deadline deadline) throws IOException, InterruptedException {
+try {
+Optional<BootstrapToken> token = stored.isExpired(clock.instant()) ? config.token().find() : Optional.empty();
+return token.isPresent() ? join(token.get(), Optional.of(stored), deadline) : stored;
+} catch (AgentConfigException e) {
+boolean noValidToken = e.getCause() instanceof NoSuchFileException || e.getCause() instanceof ApiClientException;
+if (!noValidToken) { throw e; }
+return stored; // The rotation tries again at once, and logs the reason.
+} }
 
-    private String whyInvalid(Optional<Credential> previous) {
-        if (previous.filter(trust::isDropped).isPresent()) {
-            return "the node's client certificate is from a CA that the cluster has dropped, so it needs a token from `trireme token create --worker --node %s`"
-                    .formatted(certificate.nodeName());
-        }
-        return rotation.isRevoked(previous)
-                ? "the node's client certificate is revoked"
-                : whyExpired(previous);
-    }
-
-    private static String whyExpired(Optional<Credential> previous) {
-        return previous.map(one -> "the node's client certificate expired at " + one.notAfter())
-                .orElse("this node has not joined a cluster yet");
-    }
+private Optional<String> findRevocation(Credential credential) {
+if (trust.isDropped(credential)) {
+return Optional.of("the node's client certificate is from a CA that the cluster has dropped, so it needs a token from `trireme token create --worker --node %s`".formatted(certificate.nodeName())); }
+return rotation.isRevoked(Optional.of(credential)) ? Optional.of("the node's client certificate is revoked") : Optional.empty(); }
 
     private BootstrapToken requireToken(String why) throws IOException {
         return config.token()
@@ -155,11 +153,36 @@ final class ClusterConnection implements AutoCloseable {
 
     private Credential renew(Optional<Credential> current)
             throws IOException, InterruptedException {
-        var deadline = Deadline.in(RENEWAL_TIMEOUT);
-        return isValid(current)
-                ? CertificateRequests.obtain(client(), certificate, deadline)
-                : bootstrap(requireToken(whyInvalid(current)), current, deadline);
-    }
+Credential credential = current.orElseThrow();
+Optional<String> revocation = findRevocation(credential);
+Optional<BootstrapToken> token = revocation.isPresent() ? Optional.of(requireToken(revocation.get())) : awaitTokenWhileOutOfDate(credential);
+var deadline = Deadline.in(RENEWAL_TIMEOUT);
+return token.isPresent() ? bootstrap(token.get(), current, deadline) : CertificateRequests.obtain(client(), certificate, deadline);
+}
+
+/** Returns empty once the certificate is valid by this machine's clock or by the server's. */
+private Optional<BootstrapToken> awaitTokenWhileOutOfDate(Credential credential) throws InterruptedException {
+String logged = "";
+while (true) {
+Optional<String> dates = Credential.findDateProblem(credential.certificate(), clock.instant());
+if (dates.isEmpty() || isAccepted()) { return Optional.empty(); }
+Optional<BootstrapToken> token = Optional.empty();
+String reason = "the certificate " + dates.get();
+try { token = config.token().findForRenewal(); }
+catch (IOException | AgentConfigException e) { reason += "; " + e.getMessage(); }
+if (!reason.equals(logged)) {
+logged = reason;
+log.atWarn().addKeyValue("reason", reason)
+.addKeyValue("remedy", "if the clock is wrong, correct it. Otherwise a worker needs a token: run `trireme token create --worker` on a server, and the command that it prints here")
+.log("the node's client certificate is not valid now, retrying"); }
+if (token.isPresent()) { return token; }
+Thread.sleep(TOKEN_POLL);
+} }
+
+private boolean isAccepted() throws InterruptedException {
+try { return client().call(ApiCall.get("/api")).success(); }
+catch (ApiUnreachableException _) { return false; // The balancer reports that.
+} }
 
     private Credential bootstrap(
             BootstrapToken token, Optional<Credential> previous, Deadline deadline)

@@ -10,8 +10,10 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /** A certificate chain and its private key. One file holds both, so they are replaced together. */
@@ -36,6 +38,27 @@ record Credential(List<X509Certificate> chain, PrivateKey key) {
 
     boolean isExpired(Instant now) {
         return !now.isBefore(notAfter());
+    }
+
+    boolean isNotYetValid(Instant now) {
+        return now.isBefore(certificate().getNotBefore().toInstant());
+    }
+
+    /** Completes "the certificate …" if it is not valid at this time. */
+    static Optional<String> findDateProblem(X509Certificate certificate, Instant now) {
+        Instant from = certificate.getNotBefore().toInstant();
+        Instant until = certificate.getNotAfter().toInstant();
+        if (!now.isBefore(from) && now.isBefore(until)) {
+            return Optional.empty();
+        }
+        // Minutes, so that a loop that logs each new reason stays quiet in between.
+        return Optional.of(
+                "%s, and this machine's clock shows %s"
+                        .formatted(
+                                now.isBefore(from)
+                                        ? "is not valid before " + from
+                                        : "expired at " + until,
+                                now.truncatedTo(ChronoUnit.MINUTES)));
     }
 
     /** A random time at 70 to 90 % of the lifetime, so that nodes do not all rotate at once. */

@@ -20,6 +20,14 @@ public record JoinConfig(
     @FunctionalInterface
     public interface TokenSource {
         Optional<BootstrapToken> find() throws IOException;
+
+        /**
+         * A token to replace a certificate that has expired or is not valid yet, but is not
+         * revoked.
+         */
+        default Optional<BootstrapToken> findForRenewal() throws IOException, InterruptedException {
+            return find();
+        }
     }
 
     /**
