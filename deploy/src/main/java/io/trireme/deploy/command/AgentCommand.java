@@ -10,6 +10,7 @@ import io.trireme.deploy.upgrade.FactsPublisher;
 import io.trireme.node.agent.Agent;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.agent.AgentConfigException;
+import io.trireme.node.agent.RestartingAgent;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,13 +43,7 @@ public final class AgentCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         try {
-            AgentConfig config = options.config();
-            requireRoot(config, new UnixSystem().getUid());
-            var agent = Agent.open(config, InstantSource.system(), new SecureRandom());
-            var node = agent.context();
-            AgentHints.follow(
-                    node.nodeName(), node.client(), node.informers(), config.dataDirectory());
-            FactsPublisher.start(node, config.dataDirectory());
+            var agent = RestartingAgent.open(options::config, AgentCommand::open);
             SerialHeapLimiter.start();
             Foreground.run(agent);
             return 0;
@@ -57,6 +52,15 @@ public final class AgentCommand implements Callable<Integer> {
         } catch (ApiClientException e) {
             throw new IOException("the API server rejected the agent: " + e.getMessage(), e);
         }
+    }
+
+    private static Agent open(AgentConfig config) throws IOException, InterruptedException {
+        requireRoot(config, new UnixSystem().getUid());
+        var agent = Agent.open(config, InstantSource.system(), new SecureRandom());
+        var node = agent.context();
+        AgentHints.follow(node.nodeName(), node.client(), node.informers(), config.dataDirectory());
+        agent.add(FactsPublisher.start(node, config.dataDirectory()));
+        return agent;
     }
 
     static void requireRoot(AgentConfig config, long uid) {

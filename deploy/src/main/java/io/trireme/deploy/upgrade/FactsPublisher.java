@@ -33,14 +33,16 @@ public final class FactsPublisher {
                                 InformerOptions.fields("metadata.name=" + context.nodeName()));
     }
 
-    /** It shares the kubelet's informer, and ends with the process. */
-    public static void start(NodeContext context, Path data) {
-        new RetryLoop(
+    /** It shares the kubelet's informer. */
+    public static AutoCloseable start(NodeContext context, Path data) {
+        var loop =
+                new RetryLoop(
                         "installation",
                         "cannot record the installation in the Node",
                         PERIOD,
-                        new FactsPublisher(context, data)::publish)
-                .start();
+                        new FactsPublisher(context, data)::publish);
+        loop.start();
+        return loop;
     }
 
     private Duration publish() throws IOException, InterruptedException {

@@ -1,5 +1,9 @@
 package io.trireme.node.agent;
 
+import java.util.concurrent.BlockingQueue;
+import java.time.Duration;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import com.codahale.metrics.MetricRegistry;
 
 import io.fabric8.kubernetes.api.model.Pod;
@@ -78,7 +82,8 @@ public final class Agent implements AutoCloseable {
     private static final int EVENT_LOOPS = 2;
 
     private final AgentConfig config;
-    private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+    private final Deque<AutoCloseable> parts = new ConcurrentLinkedDeque<>();
+private final BlockingQueue<RestartingAgent.Cause> restartCauses = new LinkedBlockingQueue<>();
     private final List<HealthTracker> networkParts = new ArrayList<>();
     private final List<Consumer<Set<String>>> suspectListeners = new ArrayList<>();
     private Optional<ClusterDns> dnsServer = Optional.empty();
@@ -323,15 +328,18 @@ public final class Agent implements AutoCloseable {
         return stored.get();
     }
 
-    private <T extends AutoCloseable> T add(T part) {
+    Optional<RestartingAgent.Cause> awaitRestartCause(Duration limit) throws InterruptedException {
+return Optional.ofNullable(restartCauses.poll(limit.toNanos(), TimeUnit.NANOSECONDS)); }
+
+/** Has a part closed with the agent, before those that were added earlier. */
+public <T extends AutoCloseable> T add(T part) {
         parts.push(part);
         return part;
     }
 
     @Override
     public void close() {
-        while (!parts.isEmpty()) {
-            AutoCloseable part = parts.pop();
+        for (AutoCloseable part = parts.poll(); part != null; part = parts.poll()) {
             try {
                 part.close();
             } catch (Exception e) {
