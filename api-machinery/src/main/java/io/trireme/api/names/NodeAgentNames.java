@@ -17,7 +17,10 @@ public final class NodeAgentNames {
     /** The domain of {@link #kubeletName}. It exists only in certificates, not in DNS. */
     public static final String KUBELET_DOMAIN = ".kubelet.trireme.internal";
 
-    private NodeAgentNames() {}
+    /** On a Node: the time of a renewal of its Lease, and the address of a second machine that saw it. */
+public static final String DUPLICATE_ANNOTATION = "trireme.io/duplicate";
+
+private NodeAgentNames() {}
 
     /**
      * The name that API servers accept in a kubelet's serving certificate in place of the node's

@@ -35,6 +35,11 @@ public record FenceDeclaration(
     private static final String PODS = "trireme.io/fence-pods";
     private static final String REVOKED = "trireme.io/fence-revoked";
 
+    /** For the enforcer to notice the deadline, and for killed processes to end. */
+    private static final Duration KILL_TIME = Duration.ofSeconds(2);
+
+    private static final int CLOCK_RATE_ERROR_PERCENT = 5;
+
     public FenceDeclaration {
         pods = Collections.unmodifiableSortedSet(new TreeSet<>(pods));
         revoked = Collections.unmodifiableSortedSet(new TreeSet<>(revoked));
@@ -57,6 +62,14 @@ public record FenceDeclaration(
     /** The revoked pods, whichever program renewed the Lease last. */
     public static SortedSet<String> revokedIn(Lease lease) {
         return uids(lease, REVOKED);
+    }
+
+    /** The time on another machine's clock after which the pods have certainly stopped. */
+    public Duration stoppedAfter() {
+        return stopWithin
+                .multipliedBy(100 + CLOCK_RATE_ERROR_PERCENT)
+                .dividedBy(100)
+                .plus(KILL_TIME);
     }
 
     public boolean isEmpty() {

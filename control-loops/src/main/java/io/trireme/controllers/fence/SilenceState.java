@@ -21,11 +21,6 @@ public record SilenceState(String version, Instant checked, Duration length) {
     /** After a pause of the control plane, the nodes get the time to renew that they had before. */
     private static final Duration STEP_MAX = CHECK_PERIOD.multipliedBy(2);
 
-    /** For the enforcer to notice the deadline, and for killed processes to end. */
-    private static final Duration KILL_TIME = Duration.ofSeconds(2);
-
-    private static final int CLOCK_RATE_ERROR_PERCENT = 5;
-
     /**
      * @param now read after the version
      */
@@ -45,11 +40,6 @@ public record SilenceState(String version, Instant checked, Duration length) {
      * The time left until the declared pods have certainly stopped; not positive once they have.
      */
     public Duration untilStopped(FenceDeclaration declaration) {
-        return declaration
-                .stopWithin()
-                .multipliedBy(100 + CLOCK_RATE_ERROR_PERCENT)
-                .dividedBy(100)
-                .plus(KILL_TIME)
-                .minus(length);
+        return declaration.stoppedAfter().minus(length);
     }
 }

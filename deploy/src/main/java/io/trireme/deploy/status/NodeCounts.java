@@ -1,7 +1,13 @@
 package io.trireme.deploy.status;
 
+import io.trireme.api.names.IpAddress;
+import io.trireme.api.names.NodeAgentNames;
+import io.trireme.api.pod.Timestamps;
+
 import tools.jackson.databind.JsonNode;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +23,9 @@ record NodeCounts(int total, int ready, int real, int realReady, List<String> wa
     private static final int NAMED_MAX = 5;
     private static final int MESSAGE_CHARS_MAX = 300;
 
+    /** A second machine repeats its note every minute. */
+    private static final Duration DUPLICATE_AGE_MAX = Duration.ofMinutes(2);
+
     NodeCounts(int total, int ready, int real, int realReady) {
         this(total, ready, real, realReady, List.of());
     }
@@ -31,12 +40,44 @@ record NodeCounts(int total, int ready, int real, int realReady, List<String> wa
                     "NetworkUnavailable or SandboxUnavailable is true on %d more of the nodes"
                             .formatted(impaired.size() - NAMED_MAX));
         }
+        ready.stream()
+                .flatMap(node -> findDuplicate(node).stream())
+                .limit(NAMED_MAX)
+                .forEach(warnings::add);
         return new NodeCounts(
                 nodes.size(),
                 ready.size(),
                 countReal(nodes),
                 countReal(ready) - countReal(impaired),
                 warnings);
+    }
+
+    /**
+     * Both times are from the node's clock, so the warning ends with a later status of the node.
+     */
+    private static Optional<String> findDuplicate(JsonNode node) {
+        String[] note =
+                node.at("/metadata/annotations")
+                        .path(NodeAgentNames.DUPLICATE_ANNOTATION)
+                        .asString("")
+                        .split(" ", -1);
+        if (note.length < 2 || IpAddress.find(note[1]).isEmpty()) {
+            return Optional.empty();
+        }
+        Instant status =
+                findTrue(node, "Ready")
+                        .flatMap(
+                                ready ->
+                                        Timestamps.parse(
+                                                ready.path("lastHeartbeatTime").asString("")))
+                        .orElse(Instant.EPOCH);
+        return Timestamps.parse(note[0])
+                .filter(seen -> seen.plus(DUPLICATE_AGE_MAX).isAfter(status))
+                .map(
+                        _ ->
+                                "two machines run as node %s, and the one at %s stays idle; on the copy, run `trireme leave --force` and join with another --name"
+                                        .formatted(
+                                                node.at("/metadata/name").asString(""), note[1]));
     }
 
     private static int countReal(List<? extends JsonNode> nodes) {

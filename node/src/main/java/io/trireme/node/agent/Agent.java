@@ -1,5 +1,8 @@
 package io.trireme.node.agent;
 
+import io.trireme.node.lease.LeaseExtension;
+import io.trireme.node.lease.LeaseHolder;
+import io.trireme.node.lease.LeaseGuard;
 import java.util.concurrent.BlockingQueue;
 import java.time.Duration;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -92,7 +95,7 @@ private final BlockingQueue<RestartingAgent.Cause> restartCauses = new LinkedBlo
     private ClusterConnection cluster;
     private NodeContext node;
     private KernelMonitor kernel;
-    private OfflineStart offline;
+    private OfflineStart offline; private LeaseExtension leaseGuard = LeaseExtension.NONE;
     private Optional<Supplier<List<Pod>>> kubeletPods = Optional.empty();
 
     private Agent(AgentConfig config) {
@@ -134,7 +137,7 @@ private final BlockingQueue<RestartingAgent.Cause> restartCauses = new LinkedBlo
                                 directory.path("saved-state"),
                                 config.savedState(),
                                 config.nodeName(),
-                                cluster.client()));
+                                guardedClient()));
         ApiClient client = offline.client();
         var metrics = new MetricRegistry();
         var eventLoops =
@@ -163,7 +166,16 @@ private final BlockingQueue<RestartingAgent.Cause> restartCauses = new LinkedBlo
         trust = add(TrustFollower.start(node, cluster.trust(), cluster.rotation()));
     }
 
-    private void startParts() throws IOException, InterruptedException {
+    /** Without a kubelet, the Lease belongs to another program. */
+private ApiClient guardedClient() throws IOException {
+if (!config.runs(AgentConfig.Part.KUBELET)) { return cluster.client(); }
+var guard = add(new LeaseGuard(cluster.client(), config.nodeName(), LeaseHolder.ofThisMachine(config.nodeAddress().getHostAddress()),
+ message -> restartCauses.add(new RestartingAgent.Cause("DuplicateNode", message))));
+guard.start();
+leaseGuard = guard;
+return guard.client(); }
+
+private void startParts() throws IOException, InterruptedException {
         InetAddress clusterDns = clusterDns();
         kernel = add(new KernelMonitor(SocketNamespace.OF_THIS_PROCESS));
         if (config.runs(AgentConfig.Part.NETWORK)) {
@@ -281,8 +293,7 @@ private final BlockingQueue<RestartingAgent.Cause> restartCauses = new LinkedBlo
                                 node,
                                 runtime,
                                 gate,
-                                network,
-                                peerImages));
+                                network, peerImages, leaseGuard));
         kubeletPods = Optional.of(kubelet::pods);
         add(LogRotator.open(runtime));
         add(

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeoutException;
 /** A node's Lease in {@code kube-node-lease}, which is its heartbeat (KEP-589). For one thread. */
 public final class NodeLease {
     public static final int DURATION_SECONDS = 40;
-    private static final String NAMESPACE = "kube-node-lease";
+    static final String NAMESPACE = "kube-node-lease";
 
     private final ResourceClient<Lease> leases;
     private final String nodeName;
@@ -72,6 +72,7 @@ public final class NodeLease {
             throws InterruptedException {
         Optional<Lease> stored = known.isPresent() ? known : leases.find(NAMESPACE, nodeName);
         known = Optional.empty();
+        stored.ifPresent(extension::observe);
         Lease lease = stored.orElseGet(this::empty);
         var owner = new OwnerReference();
         owner.setApiVersion("v1");

@@ -6,6 +6,7 @@ import io.trireme.client.ApiClient;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.informer.InformerOptions;
 import io.trireme.client.informer.SharedInformers;
+import io.trireme.node.linux.BootId;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.Tasks;
 import io.trireme.node.task.Wakeup;
@@ -14,7 +15,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,9 +26,6 @@ import java.util.function.Supplier;
 /** The saved state of one agent: the decision to start from it, and the threads that keep it. */
 public final class OfflineStart implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(OfflineStart.class);
-
-    /** The position of the start time in /proc/PID/stat, counted from after the command. */
-    private static final int START_TIME_FIELD = 19;
 
     /** The next attempt then begins beside the silent one, whose late response still counts. */
     private static final Duration ATTEMPT_WAIT = Duration.ofSeconds(5);
@@ -72,7 +69,8 @@ public final class OfflineStart implements AutoCloseable {
     public static OfflineStart open(
             Path directory, SavedStateMode mode, String nodeName, ApiClient servers)
             throws IOException {
-        return open(new Settings(directory, mode, nodeName, bootId(), Timing.DEFAULT), servers);
+        return open(
+                new Settings(directory, mode, nodeName, BootId.read(), Timing.DEFAULT), servers);
     }
 
     static OfflineStart open(Settings settings, ApiClient servers) throws IOException {
@@ -83,20 +81,6 @@ public final class OfflineStart implements AutoCloseable {
             start.contact.goOnline();
         }
         return start;
-    }
-
-    /** A node in a container shares the kernel's boot id, but has a first process of its own. */
-    private static String bootId() throws IOException {
-        Path kernel = Path.of("/proc/sys/kernel/random/boot_id");
-        Path init = Path.of("/proc/1/stat");
-        String id = Files.isReadable(kernel) ? Files.readString(kernel).strip() : "";
-        if (!Files.isReadable(init)) {
-            return id;
-        }
-        String stat = Files.readString(init);
-        return id
-                + " "
-                + stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[START_TIME_FIELD];
     }
 
     /** After a contact in this boot, containers and rules may be newer than the files. */

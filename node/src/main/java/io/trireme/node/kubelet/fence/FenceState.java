@@ -72,6 +72,9 @@ public final class FenceState {
     /** The start of the handover, which never ends. */
     private OptionalLong handoverMillis = OptionalLong.empty();
 
+    /** The time until which another boot of this node may still run its pods. */
+    private long otherBootMillis;
+
     /**
      * @param watchdogTimeout the time from the enforcer's failure to the machine's reset; zero
      *     without a watchdog
@@ -128,6 +131,16 @@ public final class FenceState {
         return added;
     }
 
+    /** Lets no pod start before this time, and no renewal promise that the pods stop earlier. */
+    public void waitForOtherBoot(long untilMillis) {
+        otherBootMillis = Math.max(otherBootMillis, untilMillis);
+    }
+
+    /** Not positive once the other boot's pods have stopped. */
+    public long otherBootMillisLeft(long nowMillis) {
+        return otherBootMillis - nowMillis;
+    }
+
     /** Has all further renewals ask for {@link #HANDOVER_DURATION}. */
     public void beginHandover(long nowMillis) {
         handoverMillis = OptionalLong.of(handoverMillis.orElse(nowMillis));
@@ -162,7 +175,7 @@ public final class FenceState {
                 });
         Duration duration = handoverMillis.isPresent() ? HANDOVER_DURATION : DURATION;
         // This write may commit without a response. The enforcer then keeps the deadlines it has.
-        long millis = duration.toMillis();
+        long millis = Math.max(duration.toMillis(), otherBootMillisLeft(nowMillis));
         for (String uid : declared) {
             millis = Math.max(millis, entries.get(uid).enforcedMillis - nowMillis);
         }
@@ -217,6 +230,9 @@ public final class FenceState {
         Entry entry = entries.get(uid);
         if (revoked.contains(uid)) {
             return Optional.of("the control plane has moved the pod off this node");
+        }
+        if (nowMillis < otherBootMillis) {
+            return Optional.of("the Lease of the node's previous boot has not expired yet");
         }
         if (entry == null || !entry.enforced) {
             return Optional.of("the fence's enforcer does not have the pod yet");

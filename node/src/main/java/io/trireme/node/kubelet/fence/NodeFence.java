@@ -6,6 +6,7 @@ import io.trireme.client.ListOptions;
 import io.trireme.client.lease.FenceDeclaration;
 import io.trireme.node.NodeContext;
 import io.trireme.node.lease.LeaseExtension;
+import io.trireme.node.lease.LeaseHolder;
 import io.trireme.node.lease.LeaseTiming;
 import io.trireme.node.lease.NodeLease;
 import io.trireme.node.task.Deadline;
@@ -41,6 +42,9 @@ public final class NodeFence implements LeaseExtension, AutoCloseable {
     /** Enough for a renewal that times out at a silent server, and the next one. */
     private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(6);
 
+    /** On the Lease: the wait for another boot that is left, so that it outlasts this agent. */
+    private static final String WAIT_ANNOTATION = "trireme.io/fence-wait-millis";
+
     private final NodeContext context;
     private final FencedPodsFile file;
     private final Enforcer enforcer;
@@ -52,6 +56,8 @@ public final class NodeFence implements LeaseExtension, AutoCloseable {
     /** Guarded by itself. */
     private final FenceState state;
 
+    private volatile String boot = "";
+    private volatile boolean observed;
     private volatile Set<String> onDisk = Set.of();
     private volatile Optional<String> diskProblem = Optional.empty();
 
@@ -70,6 +76,7 @@ public final class NodeFence implements LeaseExtension, AutoCloseable {
     /** Takes over the pods of an earlier agent. Call it before the first worker or renewal. */
     public void start() {
         try {
+            boot = LeaseHolder.thisBoot();
             onDisk = file.read();
             enforcer.readDeadlines().forEach(state::restore);
         } catch (IOException e) {
@@ -144,8 +151,34 @@ public final class NodeFence implements LeaseExtension, AutoCloseable {
                 : new LeaseTiming(timing.duration(), RENEW_PERIOD, RENEW_TIMEOUT);
     }
 
+    /**
+     * A reboot looks like a copy of the machine, whose original may still run the declared pods.
+     */
+    @Override
+    public void observe(Lease stored) {
+        boolean otherBoot =
+                LeaseHolder.find(stored).filter(holder -> !holder.boot().equals(boot)).isPresent();
+        if (observed && !otherBoot) {
+            return;
+        }
+        observed = true;
+        String left = stored.getMetadata().getAnnotations().getOrDefault(WAIT_ANNOTATION, "");
+        long millis = left.matches("[0-9]{1,9}") ? Long.parseLong(left) : 0;
+        FenceDeclaration declaration = FenceDeclaration.of(stored);
+        if (otherBoot && !declaration.pods().isEmpty()) {
+            millis = Math.max(millis, declaration.stoppedAfter().toMillis());
+        }
+        synchronized (state) {
+            state.waitForOtherBoot(Uptime.millis() + millis);
+        }
+    }
+
     @Override
     public Runnable prepare(Lease lease) {
+        long wait = locked(() -> state.otherBootMillisLeft(Uptime.millis()));
+        lease.getMetadata()
+                .getAnnotations()
+                .compute(WAIT_ANNOTATION, (_, _) -> wait > 0 ? Long.toString(wait) : null);
         Set<String> revoked = FenceDeclaration.revokedIn(lease);
         if (revoked.isEmpty() && locked(state::isEmpty)) {
             FenceDeclaration.NONE.writeTo(lease);

@@ -123,7 +123,7 @@ public final class NodeStatusReporter implements AutoCloseable {
 
     /** Has a part add to each renewal of the Lease. Call it before {@link #start}. */
     public void extendLease(LeaseExtension extension) {
-        this.leaseExtension = extension;
+        this.leaseExtension = leaseExtension.andThen(extension);
     }
 
     /** Has the Lease renewed now. */

@@ -21,6 +21,7 @@ import io.trireme.node.kubelet.status.NetworkHealth;
 import io.trireme.node.kubelet.status.NodeStatusReporter;
 import io.trireme.node.kubelet.worker.NodeView;
 import io.trireme.node.kubelet.worker.PodWorkers;
+import io.trireme.node.lease.LeaseExtension;
 import io.trireme.node.network.NetworkGate;
 
 import java.nio.file.Path;
@@ -57,7 +58,8 @@ public final class Kubelet implements RunningPods, AutoCloseable {
             ContainerRuntime runtime,
             NetworkGate network,
             NetworkHealth networkHealth,
-            PeerImages peerImages) {
+            PeerImages peerImages,
+            LeaseExtension leaseGuard) {
         var machine = Machine.read(config.rootDirectory(), config.maxPods());
         Informer<Node> node =
                 context.informers()
@@ -89,6 +91,7 @@ public final class Kubelet implements RunningPods, AutoCloseable {
         var housekeeping =
                 new Housekeeping(policy, context, runtime, workers, reporter, statistics);
         monitor.start(workers::runtimeChanged, reporter::wake);
+        reporter.extendLease(leaseGuard);
         workers.start();
         reporter.reportNetwork(networkHealth);
         reporter.start();

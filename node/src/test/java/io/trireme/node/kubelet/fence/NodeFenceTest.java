@@ -13,6 +13,7 @@ import io.trireme.client.ObjectKey;
 import io.trireme.client.lease.FenceDeclaration;
 import io.trireme.node.kubelet.pod.PodAction;
 import io.trireme.node.kubelet.reference.FakeNode;
+import io.trireme.node.lease.LeaseHolder;
 import io.trireme.node.lease.LeaseTiming;
 import io.trireme.node.lease.NodeLease;
 import io.trireme.node.task.Wakeup;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.FutureTask;
 
 /** The gate before a fenced pod's starts, with a real enforcer and a fake API server. */
@@ -168,6 +170,41 @@ final class NodeFenceTest {
         assertTrue(first.stopWithin().toSeconds() > 17, first::toString);
         await().atMost(Duration.ofMinutes(1)).until(() -> renew().stopWithin().toSeconds() == 17);
         assertTrue(enforcersSecondsLeft() <= 17);
+    }
+
+    @Test
+    void podThatAnotherBootDeclaredWaitsForItsDeadlineAcrossAnAgentRestart() throws Exception {
+        var own = LeaseHolder.ofThisMachine("192.0.2.1");
+        var lease = new NodeLease(node.client, "n1", InstantSource.system());
+        lease.renew(
+                "node-uid",
+                FAST,
+                sent -> {
+                    new LeaseHolder("other", own.machine(), own.address(), "other").writeTo(sent);
+                    new FenceDeclaration(
+                                    Duration.ofMinutes(15),
+                                    new TreeSet<>(Set.of(uid)),
+                                    new TreeSet<>())
+                            .writeTo(sent);
+                    return () -> {};
+                });
+        open();
+        lease.renew(
+                "node-uid",
+                FAST,
+                fence.andThen(
+                        sent -> {
+                            own.writeTo(sent);
+                            return () -> {};
+                        }));
+        fence.close();
+
+        open();
+        fence.request(uid);
+        awaitDeclared();
+
+        assertFalse(mayStart());
+        assertTrue(renew().stopWithin().toSeconds() > 800);
     }
 
     private long enforcersSecondsLeft() throws IOException {

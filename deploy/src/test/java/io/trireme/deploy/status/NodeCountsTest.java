@@ -1,0 +1,30 @@
+package io.trireme.deploy.status;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+import tools.jackson.databind.json.JsonMapper;
+
+import java.util.List;
+
+final class NodeCountsTest {
+    private static List<String> warnings(String statusTime) {
+        String node =
+                """
+                {"metadata":{"name":"n","annotations":{"trireme.io/duplicate":"2027-01-01T10:00:00.123456Z 192.0.2.9"}},
+                "status":{"conditions":[{"type":"Ready","status":"True","lastHeartbeatTime":"2027-01-01T%s:00Z"}]}}"""
+                        .formatted(statusTime);
+        return NodeCounts.of(List.of(JsonMapper.shared().readTree(node))).warnings();
+    }
+
+    @Test
+    void secondMachineIsNamedUntilItsNoteIsOld() {
+        assertTrue(
+                warnings("10:01")
+                        .getFirst()
+                        .startsWith("two machines run as node n, and the one at 192.0.2.9"));
+        assertEquals(List.of(), warnings("10:05"));
+    }
+}
