@@ -1,6 +1,5 @@
 package io.trireme.deploy;
 
-import io.trireme.deploy.join.OwnServerTokens;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -37,6 +36,7 @@ import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.embedded.EmbeddedControlPlane;
 import io.trireme.deploy.join.ClusterTokens;
 import io.trireme.deploy.join.JoinClient;
+import io.trireme.deploy.join.OwnServerTokens;
 import io.trireme.deploy.pki.CertificateAuthority;
 import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.node.agent.Agent;
@@ -136,8 +136,13 @@ final class AgentIT {
     }
 
     private AgentConfig config(String name, TokenSource source, URI... servers) {
+        return config(
+                name, new JoinConfig(List.of(servers), Optional.of(caHash), source, LIMIT), data);
+    }
+
+    static AgentConfig config(String name, JoinConfig join, Path data) {
         return new AgentConfig(
-                new JoinConfig(List.of(servers), Optional.of(caHash), source, LIMIT),
+                join,
                 data,
                 name,
                 List.of(InetAddress.ofLiteral("127.0.0.2")),
@@ -437,7 +442,7 @@ final class AgentIT {
         assertTrue(access.findUnexpiredTls(Instant.now()).isPresent());
         assertTrue(
                 access.findUnexpiredTls(first.getNotAfter().toInstant().plusSeconds(1)).isEmpty());
-        
+
         try (var agent =
                 open(config("expired", () -> Optional.of(token), cluster.address()), 400)) {
             assertEquals("system:node:expired", whoAmI(agent).path("username").asString());
@@ -445,34 +450,52 @@ final class AgentIT {
         }
     }
 
-    @ParameterizedTest @ValueSource(ints = {400, -400})
-void agentWithAWrongClockNeedsNoToken(int daysAhead) throws Exception {
-String name = "clock" + daysAhead;
-join(name).close();
-try (var agent = open(config(name, NO_TOKEN, cluster.address()), daysAhead)) {
-assertEquals("system:node:" + name, whoAmI(agent).path("username").asString()); } }
+    @ParameterizedTest
+    @ValueSource(ints = {400, -400})
+    void agentWithAWrongClockNeedsNoToken(int daysAhead) throws Exception {
+        String name = "clock" + daysAhead;
+        join(name).close();
+        try (var agent = open(config(name, NO_TOKEN, cluster.address()), daysAhead)) {
+            assertEquals("system:node:" + name, whoAmI(agent).path("username").asString());
+        }
+    }
 
-@ParameterizedTest @ValueSource(ints = {400, -400})
-void serversAgentReplacesACertificateThatIsOutOfDate(int issuedDaysAhead) throws Exception {
-String name = "own" + issuedDaysAhead;
-join(name).close();
-Path pki = cluster.ca().getParent();
-var subject = new CertificateAuthority.Subject("system:node:" + name, List.of("system:nodes"), List.of(), false, true);
-CertificateAuthority.openOrCreate(pki, "ca", Instant.now()).issue(data, "old", subject, Instant.now().plus(Duration.ofDays(issuedDaysAhead)));
-Files.writeString(certificateFile(), Files.readString(data.resolve("old.crt")) + Files.readString(data.resolve("old.key")));
-var tokens = new OwnServerTokens(NO_TOKEN, data.resolve("server.yaml"), InstantSource.system());
+    @ParameterizedTest
+    @ValueSource(ints = {400, -400})
+    void serversAgentReplacesACertificateThatIsOutOfDate(int issuedDaysAhead) throws Exception {
+        String name = "own" + issuedDaysAhead;
+        join(name).close();
+        Path pki = cluster.ca().getParent();
+        var subject =
+                new CertificateAuthority.Subject(
+                        "system:node:" + name, List.of("system:nodes"), List.of(), false, true);
+        CertificateAuthority.openOrCreate(pki, "ca", Instant.now())
+                .issue(data, "old", subject, Instant.now().plus(Duration.ofDays(issuedDaysAhead)));
+        Files.writeString(
+                certificateFile(),
+                Files.readString(data.resolve("old.crt"))
+                        + Files.readString(data.resolve("old.key")));
+        var tokens =
+                new OwnServerTokens(NO_TOKEN, data.resolve("server.yaml"), InstantSource.system());
 
-try (var agent = open(config(name, tokens, cluster.address()), 0)) {
-assertFalse(whoAmI(agent).has("username"));
-copyServerConfig();
-await().atMost(LIMIT).until(() -> whoAmI(agent).has("username"));
-storedCertificate().checkValidity(); } }
+        try (var agent = open(config(name, tokens, cluster.address()), 0)) {
+            assertFalse(whoAmI(agent).has("username"));
+            copyServerConfig();
+            await().atMost(LIMIT).until(() -> whoAmI(agent).has("username"));
+            storedCertificate().checkValidity();
+        }
+    }
 
-private Path copyServerConfig() throws IOException {
-Path config = cluster.kubeconfig().resolveSibling("server-1/server.yaml");
-return Files.writeString(data.resolve("server.yaml"), Files.readString(config).replaceFirst("api-bind: .*", "api-bind: " + cluster.address().getAuthority())); }
+    private Path copyServerConfig() throws IOException {
+        Path config = cluster.kubeconfig().resolveSibling("server-1/server.yaml");
+        return Files.writeString(
+                data.resolve("server.yaml"),
+                Files.readString(config)
+                        .replaceFirst(
+                                "api-bind: .*", "api-bind: " + cluster.address().getAuthority()));
+    }
 
-/** Creates the Node as an agent's kubelet does, and waits until the claim is bound to it. */
+    /** Creates the Node as an agent's kubelet does, and waits until the claim is bound to it. */
     private static void register(String name) throws InterruptedException {
         var node =
                 new NodeBuilder()

@@ -17,10 +17,19 @@ public final class NodeAgentNames {
     /** The domain of {@link #kubeletName}. It exists only in certificates, not in DNS. */
     public static final String KUBELET_DOMAIN = ".kubelet.trireme.internal";
 
-    /** On a Node: the time of a renewal of its Lease, and the address of a second machine that saw it. */
-public static final String DUPLICATE_ANNOTATION = "trireme.io/duplicate";
+    /**
+     * On a Node: the time of a renewal of its Lease, and the address of a second machine that saw
+     * it.
+     */
+    public static final String DUPLICATE_ANNOTATION = "trireme.io/duplicate";
 
-private NodeAgentNames() {}
+    /**
+     * A request header: the position that the server's history must continue, or it responds with
+     * 503.
+     */
+    public static final String POSITION_HEADER = "trireme-position";
+
+    private NodeAgentNames() {}
 
     /**
      * The name that API servers accept in a kubelet's serving certificate in place of the node's

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /**
  * The step that identifies the caller: by client certificate, then by bearer token. Invalid
@@ -27,6 +28,7 @@ final class Authentication {
     private final NodeRevocation revocation;
     private final BearerTokens tokens;
     private final InstantSource clock;
+    private volatile BiConsumer<String, ApiRequest> nodePrecondition = (_, _) -> {};
 
     Authentication(
             ClientCertificates certificates,
@@ -37,6 +39,10 @@ final class Authentication {
         this.revocation = revocation;
         this.tokens = tokens;
         this.clock = clock;
+    }
+
+    void requireOfNodes(BiConsumer<String, ApiRequest> precondition) {
+        nodePrecondition = precondition;
     }
 
     User authenticate(ApiRequest request) throws InterruptedException {
@@ -63,6 +69,8 @@ final class Authentication {
             return user;
         }
         var certificate = request.clientCertificate().orElseThrow();
+        // First, because a revocation in a store of another history means nothing to the node.
+        nodePrecondition.accept(node.get(), request);
         revocation.check(node.get(), certificate);
         if (!request.path().contains("/certificatesigningrequests")) {
             return user;

@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -106,6 +107,13 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
     /** Applies the default configuration until it is given another. */
     public FlowControl flowControl() {
         return flowControl;
+    }
+
+    /**
+     * Sets a check that gets each authenticated node's name and request, and may throw a status.
+     */
+    public void requireOfNodes(BiConsumer<String, ApiRequest> precondition) {
+        authentication.requireOfNodes(precondition);
     }
 
     /** From the wire: whoever it is has to show it. */

@@ -165,7 +165,17 @@ public final class ApiServer implements AutoCloseable {
 
     /** As {@link #open(ApiServerConfig, ApiServerParts)}, and serves files to everyone. */
     public static ApiServer open(ApiServerConfig config, ApiServerParts parts, PublicFiles files) {
+        return open(config, parts, files, (_, _) -> {});
+    }
+
+    /** As above, with a check for {@link RequestChain#requireOfNodes}. */
+    public static ApiServer open(
+            ApiServerConfig config,
+            ApiServerParts parts,
+            PublicFiles files,
+            BiConsumer<String, ApiRequest> nodePrecondition) {
         var server = new ApiServer(config, parts);
+        server.chain.requireOfNodes(nodePrecondition);
         server.auditor.start();
         server.authentication.start();
         try {

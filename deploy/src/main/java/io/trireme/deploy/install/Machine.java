@@ -290,8 +290,9 @@ public final class Machine implements AutoCloseable {
         start(Service.AGENT);
         AgentConfig agent = findAgent().orElseThrow();
         var access = new AgentAccess(agent.dataDirectory(), agent.nodeName());
+        URI through = URI.create(env.servers());
         try {
-            awaitNode(agent, access);
+            awaitNode(agent, access, through);
         } catch (ApiClientException e) {
             // The certificate of a dropped CA gets 401, or 403 if the client does not even offer
             // it.
@@ -299,6 +300,7 @@ public final class Machine implements AutoCloseable {
                 throw e;
             }
             rejoin(agent, access);
+            awaitNode(agent, access, through);
         }
         Optional<ServerConfig> server = findServer();
         if (server.isPresent() && agent.runs(AgentConfig.Part.KUBELET)) {
@@ -317,7 +319,7 @@ public final class Machine implements AutoCloseable {
                                 : " is Ready."));
     }
 
-    private void awaitNode(AgentConfig agent, AgentAccess access)
+    private void awaitNode(AgentConfig agent, AgentAccess access, URI through)
             throws IOException, InterruptedException {
         var tls =
                 waiter.get(
@@ -328,8 +330,33 @@ public final class Machine implements AutoCloseable {
                                                 () ->
                                                         new Waiter.NotYetException(
                                                                 "the agent has no valid one")));
-        try (var node = new JoinClient(serversOf(agent), tls)) {
-            waiter.until("the node", () -> requireNode(node, agent, access));
+        var servers =
+                Stream.concat(Stream.of(through), serversOf(agent).stream()).distinct().toList();
+        try (var node = new JoinClient(servers, tls)) {
+            waiter.until(
+                    "the node",
+                    () -> {
+                        acceptHistory(node, access);
+                        requireNode(node, agent, access);
+                    });
+        }
+    }
+
+    /** A repeated command is the operator's consent to a store that the agent would not follow. */
+    private void acceptHistory(JoinClient node, AgentAccess access)
+            throws IOException, InterruptedException {
+        var other = access.findOtherHistory(node.api());
+        if (other.isPresent()) {
+            report(
+                    "The store of cluster "
+                            + other.get().clusterId()
+                            + " does not continue what this node had seen. The node follows it now, and stops the pods that are not in it.");
+            services.remove(Service.AGENT);
+            try {
+                access.acceptHistory(other.get());
+            } finally {
+                start(Service.AGENT);
+            }
         }
     }
 
@@ -348,7 +375,6 @@ public final class Machine implements AutoCloseable {
         } finally {
             start(Service.AGENT);
         }
-        awaitNode(agent, access);
     }
 
     /** Cloud controller managers select this label. A node may not set it on itself. */

@@ -61,6 +61,7 @@ import io.trireme.deploy.status.OwnReport;
 import io.trireme.deploy.status.StatusRoutes;
 import io.trireme.deploy.status.StoreReadiness;
 import io.trireme.deploy.status.VersionMetrics;
+import io.trireme.deploy.timeline.NodePositions;
 import io.trireme.deploy.timeline.Timeline;
 import io.trireme.deploy.timeline.TimelineRoute;
 import io.trireme.deploy.upgrade.Upgrades;
@@ -288,6 +289,8 @@ public final class Server implements AutoCloseable {
         routes = joins.before(routes);
         routes = operations.before(routes);
         routes = new AdministratorRoutes(resources.authorizer()).before(routes);
+        var positions = new NodePositions(new Timeline(store, config.clusterId()));
+        monitor.extendDocuments(positions::addWarnings);
         // Before the API server, so that it closes after the clients have been sent away.
         var virtualIp = parts.add(ApiVirtualIp.open(config, random, metrics));
         var api =
@@ -310,7 +313,8 @@ public final class Server implements AutoCloseable {
                                         sources,
                                         clock,
                                         random),
-                                operations.rotation().beforeFiles(new ConsolePage()::find)));
+                                operations.rotation().beforeFiles(new ConsolePage()::find),
+                                positions::check));
         api.observeCertificates(operations.rotation()::sawCertificate);
         system.complete(client(api, "system:serviceaccount:kube-system:node-controller"));
         admin.complete(new ApiClient(new LoopbackTransport(api.handler(), OperationWiring.USER)));

@@ -1,12 +1,5 @@
 package io.trireme.node.agent;
 
-import io.trireme.node.lease.LeaseExtension;
-import io.trireme.node.lease.LeaseHolder;
-import io.trireme.node.lease.LeaseGuard;
-import java.util.concurrent.BlockingQueue;
-import java.time.Duration;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import com.codahale.metrics.MetricRegistry;
 
 import io.fabric8.kubernetes.api.model.Pod;
@@ -35,6 +28,9 @@ import io.trireme.node.kubelet.status.Machine;
 import io.trireme.node.kubelet.status.NetworkHealth;
 import io.trireme.node.kubelet.volume.LocalVolumeDirectories;
 import io.trireme.node.kubelet.wiring.Kubelet;
+import io.trireme.node.lease.LeaseExtension;
+import io.trireme.node.lease.LeaseGuard;
+import io.trireme.node.lease.LeaseHolder;
 import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.Overcommit;
 import io.trireme.node.linux.SocketNamespace;
@@ -59,8 +55,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
@@ -69,6 +65,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -86,7 +85,7 @@ public final class Agent implements AutoCloseable {
 
     private final AgentConfig config;
     private final Deque<AutoCloseable> parts = new ConcurrentLinkedDeque<>();
-private final BlockingQueue<RestartingAgent.Cause> restartCauses = new LinkedBlockingQueue<>();
+    private final BlockingQueue<RestartingAgent.Cause> restartCauses = new LinkedBlockingQueue<>();
     private final List<HealthTracker> networkParts = new ArrayList<>();
     private final List<Consumer<Set<String>>> suspectListeners = new ArrayList<>();
     private Optional<ClusterDns> dnsServer = Optional.empty();
@@ -95,7 +94,8 @@ private final BlockingQueue<RestartingAgent.Cause> restartCauses = new LinkedBlo
     private ClusterConnection cluster;
     private NodeContext node;
     private KernelMonitor kernel;
-    private OfflineStart offline; private LeaseExtension leaseGuard = LeaseExtension.NONE;
+    private OfflineStart offline;
+    private LeaseExtension leaseGuard = LeaseExtension.NONE;
     private Optional<Supplier<List<Pod>>> kubeletPods = Optional.empty();
 
     private Agent(AgentConfig config) {
@@ -130,7 +130,9 @@ private final BlockingQueue<RestartingAgent.Cause> restartCauses = new LinkedBlo
     private void connect(InstantSource clock, RandomGenerator random)
             throws IOException, InterruptedException {
         directory = add(DataDirectory.open(config.dataDirectory()));
-        cluster = add(ClusterConnection.open(config, directory, clock, random));
+        Consumer<String> historyChanged =
+                message -> restartCauses.add(new RestartingAgent.Cause("HistoryChanged", message));
+        cluster = add(ClusterConnection.open(config, directory, clock, random, historyChanged));
         offline =
                 add(
                         OfflineStart.open(
@@ -167,15 +169,26 @@ private final BlockingQueue<RestartingAgent.Cause> restartCauses = new LinkedBlo
     }
 
     /** Without a kubelet, the Lease belongs to another program. */
-private ApiClient guardedClient() throws IOException {
-if (!config.runs(AgentConfig.Part.KUBELET)) { return cluster.client(); }
-var guard = add(new LeaseGuard(cluster.client(), config.nodeName(), LeaseHolder.ofThisMachine(config.nodeAddress().getHostAddress()),
- message -> restartCauses.add(new RestartingAgent.Cause("DuplicateNode", message))));
-guard.start();
-leaseGuard = guard;
-return guard.client(); }
+    private ApiClient guardedClient() throws IOException {
+        if (!config.runs(AgentConfig.Part.KUBELET)) {
+            return cluster.client();
+        }
+        var guard =
+                add(
+                        new LeaseGuard(
+                                cluster.client(),
+                                config.nodeName(),
+                                LeaseHolder.ofThisMachine(config.nodeAddress().getHostAddress()),
+                                message ->
+                                        restartCauses.add(
+                                                new RestartingAgent.Cause(
+                                                        "DuplicateNode", message))));
+        guard.start();
+        leaseGuard = guard;
+        return guard.client();
+    }
 
-private void startParts() throws IOException, InterruptedException {
+    private void startParts() throws IOException, InterruptedException {
         InetAddress clusterDns = clusterDns();
         kernel = add(new KernelMonitor(SocketNamespace.OF_THIS_PROCESS));
         if (config.runs(AgentConfig.Part.NETWORK)) {
@@ -293,7 +306,9 @@ private void startParts() throws IOException, InterruptedException {
                                 node,
                                 runtime,
                                 gate,
-                                network, peerImages, leaseGuard));
+                                network,
+                                peerImages,
+                                leaseGuard));
         kubeletPods = Optional.of(kubelet::pods);
         add(LogRotator.open(runtime));
         add(
@@ -340,10 +355,11 @@ private void startParts() throws IOException, InterruptedException {
     }
 
     Optional<RestartingAgent.Cause> awaitRestartCause(Duration limit) throws InterruptedException {
-return Optional.ofNullable(restartCauses.poll(limit.toNanos(), TimeUnit.NANOSECONDS)); }
+        return Optional.ofNullable(restartCauses.poll(limit.toNanos(), TimeUnit.NANOSECONDS));
+    }
 
-/** Has a part closed with the agent, before those that were added earlier. */
-public <T extends AutoCloseable> T add(T part) {
+    /** Has a part closed with the agent, before those that were added earlier. */
+    public <T extends AutoCloseable> T add(T part) {
         parts.push(part);
         return part;
     }

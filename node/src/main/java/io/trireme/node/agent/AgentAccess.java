@@ -1,6 +1,9 @@
 package io.trireme.node.agent;
 
 import io.trireme.api.pem.Pem;
+import io.trireme.api.timeline.Relation;
+import io.trireme.api.timeline.TimelineReport;
+import io.trireme.client.ApiClient;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -55,7 +58,11 @@ public final class AgentAccess {
     /** As {@link #findTls}, but also empty while the certificate is expired or not valid yet. */
     public Optional<SSLContext> findUnexpiredTls(Instant now) throws IOException {
         Path file = state.resolve(NodeCertificate.client(nodeName).fileName());
-        return Files.exists(file) && Credential.findDateProblem(Credential.parse(Files.readAllBytes(file)).certificate(), now).isEmpty()
+        return Files.exists(file)
+                        && Credential.findDateProblem(
+                                        Credential.parse(Files.readAllBytes(file)).certificate(),
+                                        now)
+                                .isEmpty()
                 ? findTls()
                 : Optional.empty();
     }
@@ -72,6 +79,44 @@ public final class AgentAccess {
         var cas = Pem.certificates(Files.readAllBytes(file));
         return cas.stream().map(CaHash::of).anyMatch(pin::equals)
                 || CaDiscovery.findSuccessor(List.of(server), pin, cas).isPresent();
+    }
+
+    /**
+     * The report of a server that does not continue the node's history. Empty also if it cannot
+     * tell.
+     *
+     * @throws AgentConfigException if the node's cluster has replaced the server's
+     */
+    public Optional<TimelineReport> findOtherHistory(ApiClient server)
+            throws IOException, InterruptedException {
+        if (Files.notExists(state.resolve(FollowedHistory.FILE))) {
+            return Optional.empty();
+        }
+        FollowedHistory own = readHistory();
+        var report = TimelineReport.parse(server.call(own.comparison()).body());
+        return switch (report.map(own::relationOf).orElse(Relation.UNKNOWN)) {
+            case CONTINUES, UNKNOWN, UNCONFIRMED -> Optional.empty();
+            case REPLACED, ROLLED_BACK, FORKED, UNRELATED -> report;
+            case SUPERSEDED ->
+                    throw new AgentConfigException(
+                            "that server belongs to cluster %s, which %s has replaced, so the node does not follow it; use a server of the new cluster. To go back, first stop the agent and delete %s"
+                                    .formatted(
+                                            report.orElseThrow().clusterId(),
+                                            own.clusterId(),
+                                            state.resolve(FollowedHistory.FILE)));
+        };
+    }
+
+    /** Makes the agent, which must be stopped, follow this history. */
+    public void acceptHistory(TimelineReport report) throws IOException {
+        try (var directory = DataDirectory.open(state.getParent())) {
+            directory.write(FollowedHistory.FILE, readHistory().moveTo(report).bytes());
+        }
+    }
+
+    private FollowedHistory readHistory() throws IOException {
+        return DataDirectory.find(state.resolve(FollowedHistory.FILE), FollowedHistory::parse)
+                .orElseThrow();
     }
 
     /** Makes the agent, which must be stopped, join with a token at its next start. */

@@ -8,6 +8,7 @@ import io.trireme.api.names.IpAddress;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.InformerOptions;
 import io.trireme.client.informer.SharedInformers;
+import io.trireme.node.task.Deadline;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,11 +16,14 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,10 +37,16 @@ final class ApiServers {
     private static final Logger log = LoggerFactory.getLogger(ApiServers.class);
     static final String FILE = "api-servers";
 
+    private static final Duration FORMER_RETENTION = Duration.ofHours(1);
+
     private final List<URI> configured;
     private final DataDirectory directory;
     private final RandomGenerator random;
     private volatile List<URI> discovered;
+    private volatile boolean frozen;
+
+    /** Earlier endpoints, each with the time at which it is forgotten. */
+    private final Map<URI, Deadline> former = new ConcurrentHashMap<>();
 
     private ApiServers(
             List<URI> configured,
@@ -111,6 +121,24 @@ final class ApiServers {
                         });
     }
 
+    /** The candidates, and the servers that have left the endpoints lately. */
+    List<URI> recent() {
+        former.values().removeIf(Deadline::passed);
+        return Stream.concat(candidates().stream(), former.keySet().stream()).distinct().toList();
+    }
+
+    boolean isEndpoint(URI server) {
+        return discovered.contains(server);
+    }
+
+    /**
+     * Stores a server of the history that the node moves to, and ignores the old one's endpoints.
+     */
+    void keepForNextAgent(URI server) {
+        frozen = true;
+        store(Stream.concat(Stream.of(server), discovered.stream()).distinct().toList());
+    }
+
     boolean hasAddress(InetAddress address) {
         var wanted = IpAddress.find(address.getHostAddress());
         return Stream.concat(configured.stream(), discovered.stream())
@@ -120,11 +148,16 @@ final class ApiServers {
 
     void update(EndpointSlice slice) {
         List<URI> servers = urls(slice);
-        if (servers.isEmpty() || servers.equals(discovered)) {
+        if (frozen || servers.isEmpty() || servers.equals(discovered)) {
             return;
         }
+        discovered.forEach(server -> former.put(server, Deadline.in(FORMER_RETENTION)));
         discovered = servers;
         log.atInfo().addKeyValue("servers", servers).log("API server endpoints changed");
+        store(servers);
+    }
+
+    private void store(List<URI> servers) {
         String lines = servers.stream().map(url -> url + "\n").collect(Collectors.joining());
         try {
             directory.write(FILE, lines.getBytes(UTF_8));

@@ -67,13 +67,18 @@ final class DataDirectory implements AutoCloseable {
      * @throws AgentConfigException if the file is damaged
      */
     <T> Optional<T> find(String name, Function<byte[], T> parser) throws IOException {
+        return find(path(name), parser);
+    }
+
+    /** As above, for a reader without the lock. */
+    static <T> Optional<T> find(Path file, Function<byte[], T> parser) throws IOException {
         try {
-            return Optional.of(parser.apply(Files.readAllBytes(path(name))));
+            return Optional.of(parser.apply(Files.readAllBytes(file)));
         } catch (NoSuchFileException _) {
             return Optional.empty();
         } catch (IllegalArgumentException e) {
             throw new AgentConfigException(
-                    path(name) + " holds " + e.getMessage() + "; delete it to get a new one", e);
+                    file + " holds " + e.getMessage() + "; delete it to get a new one", e);
         }
     }
 

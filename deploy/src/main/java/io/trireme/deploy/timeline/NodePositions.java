@@ -1,0 +1,100 @@
+package io.trireme.deploy.timeline;
+
+import io.trireme.api.names.NodeAgentNames;
+import io.trireme.api.status.ApiStatus;
+import io.trireme.api.status.ApiStatusException;
+import io.trireme.api.timeline.Position;
+import io.trireme.api.timeline.Relation;
+import io.trireme.apiserver.ApiRequest;
+import io.trireme.node.task.Deadline;
+
+import tools.jackson.databind.node.ObjectNode;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/**
+ * The check that this store continues the position in a node's request, and the warnings about
+ * nodes that fail it.
+ */
+public final class NodePositions {
+    /** An agent that keeps away from a server asks it again within seconds. */
+    private static final Duration WAITING_RETENTION = Duration.ofSeconds(30);
+
+    /** Agents soon follow a rollback, but its writes stay lost. */
+    private static final Duration ROLLBACK_RETENTION = Duration.ofDays(1);
+
+    private record Warning(String text, Deadline end) {}
+
+    private final Timeline timeline;
+    private final Map<Relation, Warning> warnings = new ConcurrentSkipListMap<>();
+
+    public NodePositions(Timeline timeline) {
+        this.timeline = timeline;
+    }
+
+    /**
+     * @throws ApiStatusException 503, at which an agent tries its other servers
+     */
+    public void check(String node, ApiRequest request) {
+        Relation relation =
+                request.headers()
+                        .first(NodeAgentNames.POSITION_HEADER)
+                        .map(this::compare)
+                        .orElse(Relation.UNKNOWN);
+        switch (relation) {
+            case CONTINUES, UNKNOWN -> {}
+            case UNCONFIRMED ->
+                    throw rejection("this server is behind the node, and has no quorum");
+            case REPLACED ->
+                    throw rejection(
+                            "the cluster was restored or recovered, and the node has not followed yet");
+            case ROLLED_BACK, FORKED ->
+                    throw warn(
+                            Relation.ROLLED_BACK,
+                            ROLLBACK_RETENTION,
+                            "the store was rolled back: node %s has seen changes that it lacks. The nodes that it has follow it by themselves, and others after a repeated `trireme join`. To get the changes back, restore the archive"
+                                    .formatted(node));
+            case SUPERSEDED ->
+                    throw warn(
+                            relation,
+                            WAITING_RETENTION,
+                            "node %s follows a cluster that has replaced this one; run `trireme leave --force` on these servers, and join them to it"
+                                    .formatted(node));
+            case UNRELATED ->
+                    throw warn(
+                            relation,
+                            WAITING_RETENTION,
+                            "node %s does not follow this store, which is empty or another cluster's; mount or restore the servers' data, or accept the store by repeating `trireme join` on each node"
+                                    .formatted(node));
+        }
+    }
+
+    private Relation compare(String text) {
+        try {
+            return timeline.compare(
+                    Position.parse(text).orElseThrow(IllegalArgumentException::new));
+        } catch (IllegalArgumentException _) {
+            throw new ApiStatusException(
+                    ApiStatus.badRequest(
+                            "the node's position is malformed; stop the agent, and delete agent/history in its data directory"));
+        }
+    }
+
+    private ApiStatusException warn(Relation relation, Duration retention, String text) {
+        warnings.put(relation, new Warning(text, Deadline.in(retention)));
+        return rejection(text);
+    }
+
+    private static ApiStatusException rejection(String text) {
+        return new ApiStatusException(ApiStatus.unavailable(text));
+    }
+
+    /** Adds this server's warnings to the cluster's status document. */
+    public void addWarnings(ObjectNode document) {
+        warnings.values().stream()
+                .filter(warning -> !warning.end().passed())
+                .forEach(warning -> document.withArray("warnings").add(warning.text()));
+    }
+}

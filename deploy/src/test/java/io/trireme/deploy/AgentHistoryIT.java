@@ -1,0 +1,226 @@
+package io.trireme.deploy;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.codahale.metrics.MetricRegistry;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.trireme.client.ApiCall;
+import io.trireme.client.ObjectKey;
+import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.join.ClusterTokens;
+import io.trireme.deploy.join.JoinClient;
+import io.trireme.deploy.server.Server;
+import io.trireme.deploy.store.StoreSettings;
+import io.trireme.node.agent.Agent;
+import io.trireme.node.agent.AgentAccess;
+import io.trireme.node.agent.AgentConfig;
+import io.trireme.node.agent.AgentConfigException;
+import io.trireme.node.agent.JoinConfig;
+import io.trireme.node.agent.RestartingAgent;
+import io.trireme.store.Revision;
+import io.trireme.store.ratis.RatisStore;
+import io.trireme.store.ratis.RestoredMember;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An agent whose only server comes back at the same address, with the same CA and another store.
+ */
+final class AgentHistoryIT {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    @TempDir Path root;
+    private LocalCluster cluster;
+    private Server server;
+    private JoinClient admin;
+    private AgentConfig config;
+    private RestartingAgent agent;
+
+    private ServerConfig serverConfig(String store, String clusterId) {
+        return cluster.configuration(
+                "server-1",
+                "--backup-interval=0",
+                "--archive-retention=0",
+                "--data-dir=" + root.resolve(store),
+                "--cluster-id=" + clusterId);
+    }
+
+    private void serve(String store, String clusterId) throws Exception {
+        if (server != null) {
+            server.close();
+        }
+        server =
+                Server.open(
+                        serverConfig(store, clusterId), InstantSource.system(), new SecureRandom());
+        await().atMost(LIMIT).ignoreExceptions().untilAsserted(admin::requireReady);
+    }
+
+    @BeforeEach
+    void join() throws Exception {
+        cluster = LocalCluster.forThisProcess(root.resolve("cluster"), 1);
+        ServerConfig first = serverConfig("first", "one");
+        var address = List.of(JoinClient.url(first.apiBind()));
+        admin = JoinClient.asAdmin(address, first.pkiDir());
+        serve("first", "one");
+        var token = new ClusterTokens(admin.api(), first.pkiDir()).create(false, Optional.empty());
+        config =
+                AgentIT.config(
+                        "n",
+                        new JoinConfig(
+                                address,
+                                Optional.of(token.caHash()),
+                                () -> Optional.of(token.bootstrap()),
+                                LIMIT),
+                        root.resolve("node"));
+        startAgent();
+        await().atMost(LIMIT).until(() -> Files.exists(root.resolve("node/agent/history")));
+        admin.api()
+                .resource(Node.class)
+                .create(new NodeBuilder().withNewMetadata().withName("n").endMetadata().build());
+        create("early");
+    }
+
+    private void startAgent() throws Exception {
+        agent =
+                RestartingAgent.open(
+                        () -> config,
+                        next -> Agent.open(next, InstantSource.system(), new SecureRandom()));
+    }
+
+    @AfterEach
+    void stop() {
+        try (var _ = server;
+                var _ = admin;
+                var _ = agent) {
+            server = null;
+        }
+    }
+
+    private void create(String name) throws InterruptedException {
+        admin.api()
+                .resource(Service.class)
+                .create(
+                        new ServiceBuilder()
+                                .withNewMetadata()
+                                .withNamespace("default")
+                                .withName(name)
+                                .endMetadata()
+                                .withNewSpec()
+                                .withClusterIP("None")
+                                .endSpec()
+                                .build());
+        await().atMost(LIMIT)
+                .ignoreException(IllegalStateException.class)
+                .until(() -> isCached(name));
+    }
+
+    private boolean isCached(String name) {
+        return agent.context()
+                .informers()
+                .informer(Service.class)
+                .find(new ObjectKey("default", name))
+                .isPresent();
+    }
+
+    private void assertKeepsAway(String warning) throws InterruptedException {
+        assertEquals(503, agent.context().client().call(ApiCall.get("/api/v1/services")).status());
+        assertWarns(warning);
+    }
+
+    private void assertWarns(String warning) throws InterruptedException {
+        String status =
+                new String(admin.api().call(ApiCall.get("/trireme/v1/cluster")).body(), UTF_8);
+        assertTrue(status.contains(warning), status);
+    }
+
+    /** The part of a repeated {@code join} that concerns the history. */
+    private void repeatJoin() throws Exception {
+        var access = new AgentAccess(config.dataDirectory(), "n");
+        var other = access.findOtherHistory(admin.api()).orElseThrow();
+        agent.close();
+        access.acceptHistory(other);
+        startAgent();
+    }
+
+    @Test
+    void agentFollowsARestoreButNeitherTheOldClusterNorAnEmptyStore() throws Exception {
+        server.close();
+        try (var store =
+                RatisStore.open(
+                        StoreSettings.of(serverConfig("first", "one")), new MetricRegistry())) {
+            await().atMost(LIMIT).ignoreExceptions().untilAsserted(store::currentRevision);
+            try (var backup = store.backup()) {
+                Files.copy(backup.content(), root.resolve("backup"));
+            }
+        }
+        RestoredMember.make(
+                StoreSettings.of(serverConfig("restored", "two")),
+                root.resolve("backup"),
+                new Revision(1_000_000_000));
+        serve("restored", "two");
+        create("restored");
+        assertTrue(isCached("early"));
+
+        serve("first", "one");
+        assertKeepsAway("node n follows a cluster that has replaced this one");
+        assertThrows(AgentConfigException.class, this::repeatJoin);
+
+        serve("empty", "three");
+        assertKeepsAway("node n does not follow this store");
+        assertTrue(isCached("restored"));
+        agent.close();
+        startAgent();
+        assertKeepsAway("repeating `trireme join`");
+
+        repeatJoin();
+        create("accepted");
+    }
+
+    @Test
+    void agentListsAgainAfterARollback() throws Exception {
+        server.close();
+        try (var files = Files.walk(root.resolve("first"))) {
+            for (Path file : files.toList()) {
+                Files.copy(
+                        file,
+                        root.resolve("snapshot").resolve(root.resolve("first").relativize(file)));
+            }
+        }
+        serve("first", "one");
+        create("lost");
+        // An agent stores its first position at once.
+        agent.close();
+        Files.delete(root.resolve("node/agent/history"));
+        startAgent();
+        await().atMost(LIMIT)
+                .until(() -> isCached("lost") && Files.exists(root.resolve("node/agent/history")));
+
+        serve("snapshot", "one");
+        create("later");
+
+        assertFalse(isCached("lost"));
+        assertWarns("the store was rolled back");
+    }
+}
