@@ -9,6 +9,7 @@ import io.trireme.deploy.cluster.RestoredCluster;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigText;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.join.PeerMarker;
 import io.trireme.deploy.pki.DurableFile;
 import io.trireme.deploy.recovery.RecoveredConfig;
 import io.trireme.deploy.recovery.StoreReplacement;
@@ -248,6 +249,7 @@ public final class Recover {
     }
 
     private void finish(Plan plan) throws IOException, InterruptedException {
+        Files.deleteIfExists(PeerMarker.file(old));
         plan.store().finish();
         if (options.address().isPresent()) {
             // The only voter needs no leader to change its address.
