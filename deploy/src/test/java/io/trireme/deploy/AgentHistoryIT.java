@@ -14,7 +14,9 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.trireme.api.timeline.TimelineReport;
 import io.trireme.client.ApiCall;
+import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ServerConfig;
@@ -37,6 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -155,6 +158,20 @@ final class AgentHistoryIT {
         assertTrue(status.contains(warning), status);
     }
 
+    private void restoreAs(ServerConfig restored) throws IOException {
+        server.close();
+        try (var store =
+                RatisStore.open(
+                        StoreSettings.of(serverConfig("first", "one")), new MetricRegistry())) {
+            await().atMost(LIMIT).ignoreExceptions().untilAsserted(store::currentRevision);
+            try (var backup = store.backup()) {
+                Files.copy(backup.content(), root.resolve("backup"));
+            }
+        }
+        RestoredMember.make(
+                StoreSettings.of(restored), root.resolve("backup"), new Revision(1_000_000_000));
+    }
+
     /** The part of a repeated {@code join} that concerns the history. */
     private void repeatJoin() throws Exception {
         var access = new AgentAccess(config.dataDirectory(), "n");
@@ -166,19 +183,7 @@ final class AgentHistoryIT {
 
     @Test
     void agentFollowsARestoreButNeitherTheOldClusterNorAnEmptyStore() throws Exception {
-        server.close();
-        try (var store =
-                RatisStore.open(
-                        StoreSettings.of(serverConfig("first", "one")), new MetricRegistry())) {
-            await().atMost(LIMIT).ignoreExceptions().untilAsserted(store::currentRevision);
-            try (var backup = store.backup()) {
-                Files.copy(backup.content(), root.resolve("backup"));
-            }
-        }
-        RestoredMember.make(
-                StoreSettings.of(serverConfig("restored", "two")),
-                root.resolve("backup"),
-                new Revision(1_000_000_000));
+        restoreAs(serverConfig("restored", "two"));
         serve("restored", "two");
         create("restored");
         assertTrue(isCached("early"));
@@ -222,5 +227,38 @@ final class AgentHistoryIT {
 
         assertFalse(isCached("lost"));
         assertWarns("the store was rolled back");
+    }
+
+    @Test
+    void agentLeavesAReadyServerForItsSuccessor() throws Exception {
+        ServerConfig successor =
+                LocalCluster.forThisProcess(root.resolve("other"), 1)
+                        .configuration(
+                                "server-1",
+                                "--backup-interval=0",
+                                "--archive-retention=0",
+                                "--cluster-id=two",
+                                "--pki-dir=" + serverConfig("first", "one").pkiDir());
+        agent.close();
+        restoreAs(successor);
+        serve("first", "one");
+        try (var _ = Server.open(successor, InstantSource.system(), new SecureRandom())) {
+            Files.writeString(
+                    root.resolve("node/agent/api-servers"),
+                    JoinClient.url(successor.apiBind()).toString());
+            startAgent();
+
+            await().atMost(LIMIT)
+                    .ignoreException(ApiUnreachableException.class)
+                    .until(
+                            () ->
+                                    TimelineReport.parse(
+                                                    agent.context()
+                                                            .client()
+                                                            .call(ApiCall.get(TimelineReport.PATH))
+                                                            .body())
+                                            .filter(report -> report.clusterId().equals("two"))
+                                            .isPresent());
+        }
     }
 }

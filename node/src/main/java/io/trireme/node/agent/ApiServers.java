@@ -43,6 +43,7 @@ final class ApiServers {
     private final DataDirectory directory;
     private final RandomGenerator random;
     private volatile List<URI> discovered;
+    private volatile boolean confirmed;
     private volatile boolean frozen;
 
     /** Earlier endpoints, each with the time at which it is forgotten. */
@@ -127,8 +128,11 @@ final class ApiServers {
         return Stream.concat(candidates().stream(), former.keySet().stream()).distinct().toList();
     }
 
+    /**
+     * Whether the cluster has named the server to this agent. The stored list may be out of date.
+     */
     boolean isEndpoint(URI server) {
-        return discovered.contains(server);
+        return confirmed && discovered.contains(server);
     }
 
     /**
@@ -148,6 +152,7 @@ final class ApiServers {
 
     void update(EndpointSlice slice) {
         List<URI> servers = urls(slice);
+        confirmed = !servers.isEmpty();
         if (frozen || servers.isEmpty() || servers.equals(discovered)) {
             return;
         }

@@ -64,7 +64,7 @@ final class HistoryFollower implements AutoCloseable {
     // Owned by the thread.
     private Deadline nextPoll = Deadline.now();
     private Deadline nextSave = Deadline.now();
-    private Deadline nextSurvey = Deadline.in(SURVEY_PERIOD);
+    private Deadline nextSurvey = Deadline.in(OUTAGE_MIN);
     private boolean supported = true;
 
     /**
