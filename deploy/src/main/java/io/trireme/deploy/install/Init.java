@@ -80,10 +80,13 @@ public final class Init {
             machine.configureServer(
                     spec, settings, restore.map(Restore::certificateNames).orElse(List.of()));
         }
+        ServerConfig server = machine.findServer().orElseThrow();
+        if (restore.isPresent() && Files.exists(machine.files().restoreMark())) {
+            restore.get().requireNoOldQuorum(server);
+        }
         if (Files.deleteIfExists(machine.files().restoreMark())) {
             Durable.sync(machine.files().etc());
         }
-        ServerConfig server = machine.findServer().orElseThrow();
         machine.start(Service.SERVER);
         Waiter waiter = machine.waiter();
         try (var admin = Machine.adminOf(server)) {

@@ -115,6 +115,13 @@ public final class Restore {
                 new Revision(point.summary().revision().value() + RestoredCluster.REVISION_BUMP));
     }
 
+    /** A drill stops no server, and must not contact production. */
+    void requireNoOldQuorum(ServerConfig config) throws IOException, InterruptedException {
+        if (!point.isDrill()) {
+            OldServers.read(point.file()).requireNoQuorumWith(config);
+        }
+    }
+
     List<String> describe(Path pkiDir) throws IOException {
         BackupSummary backup = point.summary();
         String restored =

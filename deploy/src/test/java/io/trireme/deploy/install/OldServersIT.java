@@ -1,0 +1,79 @@
+package io.trireme.deploy.install;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.join.JoinClient;
+import io.trireme.deploy.server.Server;
+import io.trireme.store.Bytes;
+import io.trireme.store.Transaction;
+import io.trireme.store.memory.InMemoryStore;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+
+final class OldServersIT {
+    @TempDir Path root;
+
+    private Path backupWith(HostPort api) throws IOException {
+        try (var store = new InMemoryStore()) {
+            store.commit(
+                    Transaction.put(
+                            Bytes.utf8("/trireme/masterleases/" + api.host()),
+                            Bytes.utf8(Integer.toString(api.port()))));
+            try (var backup = store.backup()) {
+                Files.copy(backup.content(), root.resolve("backup"));
+            }
+        }
+        return root.resolve("backup");
+    }
+
+    @Test
+    void restoreIsRefusedOnlyAtTheAddressOfAWorkingClustersMember() throws Exception {
+        ServerConfig member =
+                LocalCluster.forThisProcess(root.resolve("old"), 1).configuration("server-1");
+        var old = OldServers.read(backupWith(member.apiBind()));
+        try (var _ = Server.open(member, InstantSource.system(), new SecureRandom());
+                var admin =
+                        JoinClient.asAdmin(
+                                List.of(JoinClient.url(member.apiBind())), member.pkiDir())) {
+            await().atMost(Duration.ofMinutes(2))
+                    .ignoreExceptions()
+                    .untilAsserted(admin::requireReady);
+            ServerConfig elsewhere =
+                    LocalCluster.forThisProcess(root.resolve("new"), 1)
+                            .configuration("server-1", "--pki-dir=" + member.pkiDir());
+
+            assertDoesNotThrow(() -> old.requireNoQuorumWith(elsewhere));
+            String message =
+                    assertThrows(ConfigException.class, () -> old.requireNoQuorumWith(member))
+                            .getMessage();
+            assertTrue(message.contains("`trireme store member remove server-1`"), message);
+        }
+        try (var silent = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+            var lost =
+                    new OldServers(
+                            List.of(
+                                    member.apiBind(),
+                                    new HostPort("127.0.0.1", silent.getLocalPort())));
+            assertTimeout(Duration.ofSeconds(45), () -> lost.requireNoQuorumWith(member));
+        }
+    }
+}
