@@ -207,8 +207,7 @@ final class AgentOptions {
                 new JoinConfig(
                         servers,
                         Optional.ofNullable(caHash).map(CaHash::parse),
-                        dataDirectory.equals(MachineFiles.SYSTEM.agentData())
-                                        && MachineFiles.SYSTEM.isInstalled()
+                        isInstalled()
                                 ? new OwnServerTokens(
                                         tokenSource(),
                                         MachineFiles.SYSTEM.serverConfig(),
@@ -291,10 +290,20 @@ final class AgentOptions {
         return port;
     }
 
+    private boolean isInstalled() {
+        return dataDirectory.equals(MachineFiles.SYSTEM.agentData())
+                && MachineFiles.SYSTEM.isInstalled();
+    }
+
     private List<InetAddress> nodeAddresses() throws IOException {
         if (nodeIps.isEmpty()) {
             return DefaultRoute.address(StandardProtocolFamily.INET)
-                    .or(() -> DefaultRoute.address(StandardProtocolFamily.INET6))
+                    // A join pins an IPv6 address, so this node only waits for DHCP.
+                    .or(
+                            () ->
+                                    isInstalled()
+                                            ? Optional.empty()
+                                            : DefaultRoute.address(StandardProtocolFamily.INET6))
                     // Parsing the text drops the interface that Java attaches to IPv6 addresses.
                     .map(found -> InetAddress.ofLiteral(found.getHostAddress().split("%", 2)[0]))
                     .map(List::of)

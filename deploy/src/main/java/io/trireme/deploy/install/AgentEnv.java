@@ -95,13 +95,15 @@ record AgentEnv(String servers, String caHash, List<String> options) {
     }
 
     /**
-     * Leaves the address to the agent. A dual-stack node keeps its two, since the agent finds only
-     * one.
+     * Leaves the address to the agent. It finds only one IPv4 address, so IPv6 and dual-stack nodes
+     * keep theirs.
      */
     AgentEnv withoutAddress() {
         String words = String.join(" ", options);
         var found = NODE_IP.matcher(words).results().toList();
-        return found.size() == 1 && !words.startsWith(",", found.getFirst().end())
+        return found.size() == 1
+                        && !words.startsWith(",", found.getFirst().end())
+                        && !found.getFirst().group(1).contains(":")
                 ? withOptions(NODE_IP.matcher(words).replaceFirst(""))
                 : this;
     }

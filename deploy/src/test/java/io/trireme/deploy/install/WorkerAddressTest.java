@@ -52,6 +52,15 @@ final class WorkerAddressTest {
     }
 
     @Test
+    void ipv6AddressStaysPinned() throws IOException {
+        var files = install("--node-ip=2001:db8::8");
+
+        new WorkerAddress(files).update("2001:db8::9", false);
+
+        assertEquals(env("--node-ip=2001:db8::9"), Files.readString(files.agentEnv()));
+    }
+
+    @Test
     void setAddressPinsAnIpAddressUnlessItIsADryRun() throws IOException {
         var files = install("--node-ip=192.0.2.8");
         var worker = new WorkerAddress(files);

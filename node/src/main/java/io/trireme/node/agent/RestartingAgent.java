@@ -36,6 +36,7 @@ public final class RestartingAgent implements AutoCloseable {
 
     private final Configuration configuration;
     private final Opener opener;
+    private final InetAddress firstAddress;
     private final RestartingThread thread = new RestartingThread("agent-restarts", this::run);
     private volatile Agent agent;
 
@@ -43,6 +44,7 @@ public final class RestartingAgent implements AutoCloseable {
         this.configuration = configuration;
         this.opener = opener;
         this.agent = first;
+        this.firstAddress = first.context().nodeAddress();
     }
 
     /** Throws if the first start fails. A later start is repeated until it succeeds. */
@@ -85,7 +87,7 @@ public final class RestartingAgent implements AutoCloseable {
     private Optional<Cause> findNewAddress() {
         InetAddress old = context().nodeAddress();
         try {
-            if (old.isLoopbackAddress() || NetworkInterface.getByInetAddress(old) != null) {
+            if (!mayHaveMoved(firstAddress, old)) {
                 return Optional.empty();
             }
             return Optional.of(configuration.read().nodeAddress())
@@ -102,6 +104,15 @@ public final class RestartingAgent implements AutoCloseable {
             log.atWarn().addKeyValue("reason", e.getMessage()).log("the node has lost its address");
             return Optional.empty();
         }
+    }
+
+    /** While a link is down, the default route may use another. The node returns afterwards. */
+    static boolean mayHaveMoved(InetAddress first, InetAddress current) throws IOException {
+        return !isOnMachine(current) || (!current.equals(first) && isOnMachine(first));
+    }
+
+    private static boolean isOnMachine(InetAddress address) throws IOException {
+        return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
     }
 
     private Agent reopen() throws InterruptedException {
