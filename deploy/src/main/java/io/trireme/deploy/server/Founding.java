@@ -29,7 +29,7 @@ record Founding(ServerConfig config) {
     /**
      * @throws ConfigException if the server would found its cluster a second time
      */
-    RatisStore openStore(MetricRegistry metrics) throws IOException {
+    RatisStore openStore(MetricRegistry metrics) {
         try {
             return hasHappened()
                     ? RatisStore.reopen(StoreSettings.of(config), metrics)
@@ -40,7 +40,7 @@ record Founding(ServerConfig config) {
     }
 
     /** Older releases wrote no record, and pki-dir may be read-only, so other traces count too. */
-    boolean hasHappened() throws IOException {
+    boolean hasHappened() {
         return (Files.exists(file()) ? isRecorded() : Files.exists(PeerMarker.file(config)))
                 || hasBackups();
     }
@@ -60,8 +60,17 @@ record Founding(ServerConfig config) {
         }
     }
 
-    private boolean isRecorded() throws IOException {
-        return Files.readString(file()).strip().equals(config.clusterId().strip());
+    /** An unreadable record counts, so it stops only a server that has no data. */
+    private boolean isRecorded() {
+        try {
+            return Files.readString(file()).strip().equals(config.clusterId().strip());
+        } catch (IOException e) {
+            log.atWarn()
+                    .addKeyValue("file", file())
+                    .addKeyValue("reason", e)
+                    .log("cannot read the record of the cluster; delete it to get a new one");
+            return true;
+        }
     }
 
     /** A backup disk that fails must not stop the server. */

@@ -73,4 +73,11 @@ final class FoundingTest {
         assertTrue(founding().hasHappened());
         assertFalse(founding("--cluster-id=second").hasHappened());
     }
+
+    @Test
+    void damagedRecordIsNoErrorAndStillCounts() throws IOException {
+        Files.write(root.resolve("s-founded"), new byte[] {(byte) 0xff});
+
+        assertTrue(founding().hasHappened());
+    }
 }
