@@ -191,13 +191,13 @@ public final class Leave {
         server.ifPresent(
                 config ->
                         machine.report(
-                                "The cluster keeps this member. Unless it was replaced, run on another server: trireme store member remove "
+                                "The cluster keeps this member. Unless it was replaced or this machine is a clone, run on another server: trireme store member remove "
                                         + config.name()));
         machine.findAgent()
                 .ifPresent(
                         agent ->
                                 machine.report(
-                                        "The cluster keeps this node. Unless it was replaced, run: kubectl delete node "
+                                        "The cluster keeps this node. Unless it was replaced or this machine is a clone, run: kubectl delete node "
                                                 + agent.nodeName()));
     }
 
