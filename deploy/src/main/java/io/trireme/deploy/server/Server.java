@@ -289,7 +289,7 @@ public final class Server implements AutoCloseable {
         routes = joins.before(routes);
         routes = operations.before(routes);
         routes = new AdministratorRoutes(resources.authorizer()).before(routes);
-        var positions = new NodePositions(new Timeline(store, config.clusterId()));
+        var positions = new NodePositions(timeline);
         monitor.extendDocuments(positions::addWarnings);
         // Before the API server, so that it closes after the clients have been sent away.
         var virtualIp = parts.add(ApiVirtualIp.open(config, random, metrics));

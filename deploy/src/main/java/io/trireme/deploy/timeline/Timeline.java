@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** The history of a server's store. It has no state of its own, and any thread may use it. */
@@ -45,17 +44,7 @@ public record Timeline(Store store, String clusterId) {
      * @throws IllegalArgumentException if the evidence is malformed
      */
     public Relation compare(Position position) {
-        return compare(position, this::catchUp);
-    }
 
-    /**
-     * Compares by local reads alone. A member that is behind gives {@link Relation#UNCONFIRMED}.
-     */
-    public Relation compareLocally(Position position) {
-        return compare(position, () -> false);
-    }
-
-    private Relation compare(Position position, BooleanSupplier catchUp) {
         List<String> parts = List.of(position.evidence().split("_", -1));
         if (parts.size() < 2) {
             throw new IllegalArgumentException("not a position: " + position.text());
@@ -64,24 +53,22 @@ public record Timeline(Store store, String clusterId) {
         List<String> theirs = parts.subList(1, parts.size());
         List<String> own = lineage();
         if (own.getFirst().equals(theirs.getFirst())) {
-            return compare(point, catchUp);
+            return compare(point);
         }
         if (theirs.contains(own.getFirst()) && !own.contains(theirs.getFirst())) {
             return Relation.SUPERSEDED;
         }
         // A member that has just joined gets its ancestors with its first snapshot.
-        if (own.size() == 1
-                && store.history().current().entries() == 0
-                && !catchUp.getAsBoolean()) {
+        if (own.size() == 1 && store.history().current().entries() == 0 && !catchUp()) {
             return Relation.UNCONFIRMED;
         }
         return Collections.disjoint(lineage(), theirs) ? Relation.UNRELATED : Relation.REPLACED;
     }
 
-    private Relation compare(HistoryPoint point, BooleanSupplier catchUp) {
+    private Relation compare(HistoryPoint point) {
         HistoryPoint.Match match = store.history().match(point);
         if (match == HistoryPoint.Match.NOT_REACHED) {
-            if (!catchUp.getAsBoolean()) {
+            if (!catchUp()) {
                 return Relation.UNCONFIRMED;
             }
             match = store.history().match(point);
