@@ -2,6 +2,7 @@ package io.trireme.deploy.backup;
 
 import io.trireme.api.GroupResource;
 import io.trireme.apiserver.registry.cache.StorageKeys;
+import io.trireme.deploy.config.CertificateNames;
 import io.trireme.deploy.config.ClusterSettings;
 import io.trireme.deploy.settings.SettingsInBackup;
 import io.trireme.store.Bytes;
@@ -16,6 +17,7 @@ final class Drill {
     static final Set<String> SETTINGS =
             Set.of(
                     ClusterSettings.ARCHIVE_URL,
+                    CertificateNames.KEY,
                     "api-virtual-ip",
                     "load-balancer-pool",
                     "allowed-destinations",

@@ -245,7 +245,7 @@ public final class RestorePoint {
         var warnings = new ArrayList<>(omissions());
         if (drill) {
             warnings.add(
-                    "a drill leaves out the Nodes, the --tls-san names, and "
+                    "a drill leaves out the Nodes, and "
                             + String.join(", ", new TreeSet<>(Drill.SETTINGS)));
             warnings.add(
                     "pods that run in a drill have production's Secrets, and can reach what those open");

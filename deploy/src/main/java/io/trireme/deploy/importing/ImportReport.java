@@ -30,7 +30,11 @@ public record ImportReport(
         objects.forEach((type, count) -> lines.add("  %7d %s".formatted(count, type)));
         lines.add("Settings:");
         settings.server().forEach((key, value) -> lines.add("  " + key + ": " + value));
-        options(lines, "Servers need, for the old kubeconfigs:", "--tls-san=", settings.apiNames());
+        options(
+                lines,
+                "A restore adds, for the old kubeconfigs:",
+                "--tls-san=",
+                settings.apiNames());
         options(lines, "Every `init` and `join` needs:", "--agent-arg=", settings.agentArguments());
         groups(lines, "Skipped", skipped);
         groups(lines, "Cannot be imported", lost);

@@ -272,7 +272,7 @@ final class RestorePointTest {
         RestorePoint drill =
                 point(
                                 "--archive-url=/production",
-                                "--api-virtual-ip=192.0.2.9",
+                                "--api-virtual-ip=192.0.2.9", "--tls-san=k8s.example.org",
                                 "--load-balancer-pool=198.51.100.0/28",
                                 "--backup-retention=2")
                         .asDrill();
