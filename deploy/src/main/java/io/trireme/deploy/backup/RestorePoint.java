@@ -1,6 +1,7 @@
 package io.trireme.deploy.backup;
 
 import io.trireme.deploy.config.BackupSettings;
+import io.trireme.deploy.config.ClusterSettings;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.EncryptionSettings;
 import io.trireme.deploy.config.ServerConfig;
@@ -221,6 +222,16 @@ public final class RestorePoint {
                 .without(dropped());
     }
 
+    /**
+     * The reason for each file that the server could not read, unless a cluster setting replaces
+     * it.
+     */
+    private SortedMap<String, String> lostFiles() {
+        var lost = new TreeMap<>(files().unreadable());
+        lost.keySet().removeAll(data.settings().settings().entries().keySet());
+        return lost;
+    }
+
     private Set<String> dropped() {
         return drill ? Drill.SETTINGS : Set.of();
     }
@@ -231,7 +242,7 @@ public final class RestorePoint {
         if (secrets.flatMap(SealedSecrets::configuredFiles).isEmpty()) {
             warnings.add(BackupSettings.NOT_RESTORED);
         }
-        files().unreadable()
+        lostFiles()
                 .values()
                 .forEach(
                         why ->
@@ -259,9 +270,17 @@ public final class RestorePoint {
      * Decrypts every encrypted value with only the keys of this restore point, one value at a time.
      *
      * @return the number of encrypted objects
-     * @throws ConfigException naming a missing key, or a value that cannot be decrypted
+     * @throws ConfigException naming a missing key or file, or a value that cannot be decrypted
      */
     public long verify() throws IOException {
+        for (var lost : lostFiles().entrySet()) {
+            // Whoever restores from the bucket brings credentials for it.
+            if (!lost.getKey().equals(ClusterSettings.ARCHIVE_URL)) {
+                throw new ConfigException(
+                        "the backup lacks a file that server.yaml names; put it back on the server: "
+                                + lost.getValue());
+            }
+        }
         Optional<String> providerConfig = files().findText(EncryptionSettings.PROVIDER_CONFIG);
         Optional<String> missing = data.findMissing(keys, providerConfig);
         if (missing.isPresent()) {

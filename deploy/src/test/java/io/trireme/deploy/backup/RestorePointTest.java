@@ -170,6 +170,7 @@ final class RestorePointTest {
                 Set.of("archive-url", "token-file"),
                 ConfiguredFiles.readRestored(restored).settings().keySet());
         assertTrue(point.warnings(fresh).getFirst().contains("audit-policy-file: cannot read"));
+        assertRejected("audit-policy-file: cannot read", point::verify);
     }
 
     @Test
@@ -272,7 +273,8 @@ final class RestorePointTest {
         RestorePoint drill =
                 point(
                                 "--archive-url=/production",
-                                "--api-virtual-ip=192.0.2.9", "--tls-san=k8s.example.org",
+                                "--api-virtual-ip=192.0.2.9",
+                                "--tls-san=k8s.example.org",
                                 "--load-balancer-pool=198.51.100.0/28",
                                 "--backup-retention=2")
                         .asDrill();
