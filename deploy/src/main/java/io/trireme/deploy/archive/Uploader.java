@@ -63,6 +63,8 @@ final class Uploader implements AutoCloseable {
     private final Countdown uploadPause;
     private final Countdown listing = new Countdown(LIST_INTERVAL);
     private final Countdown expiry = new Countdown(LIST_INTERVAL);
+    private final Countdown expiryPause = new Countdown(Duration.ofSeconds(10));
+    private volatile String expiryProblem = "";
     private volatile Optional<Transfer> transfer = Optional.empty();
 
     /** The newest off-site file that is known to restore. */
@@ -98,10 +100,6 @@ final class Uploader implements AutoCloseable {
         return gaps.get();
     }
 
-    private ArchiveUrl url() {
-        return url;
-    }
-
     /** The next upload connects again, with this URL of the same place. */
     void useUrl(ArchiveUrl next) {
         url = next;
@@ -114,7 +112,7 @@ final class Uploader implements AutoCloseable {
         return new ArchiveStatus.OffSite(
                 mine,
                 newest.filter(file -> mine && hasReliableTime(file)).map(ArchiveFile::time),
-                mine ? problem() : "",
+                mine ? ArchiveStatus.firstReason(problem(), expiryProblem) : "",
                 lastGap,
                 rehearsal.findLast(),
                 mine ? rehearsal.problem() : "",
@@ -153,7 +151,7 @@ final class Uploader implements AutoCloseable {
     }
 
     private boolean isAble() {
-        try (var storage = Storage.open(url().resolve("trireme-probe"))) {
+        try (var storage = Storage.open(url.resolve("trireme-probe"))) {
             var _ = parts.sealer().requireKey();
             storage.list("", (_, _) -> false);
             return follower.isFollowing() && pauseReason.get().isEmpty();
@@ -193,12 +191,12 @@ final class Uploader implements AutoCloseable {
     private boolean claim() throws IOException {
         // A missing key, or a URL that cannot be opened, must not cost a write at each attempt.
         var _ = parts.sealer().requireKey();
-        Storage.open(url()).close();
+        Storage.open(url).close();
         Optional<UploaderClaim> claim =
                 UploaderClaim.take(
-                        parts.config().name(), url(), parts.continuity(), parts.clock().instant());
+                        parts.config().name(), url, parts.continuity(), parts.clock().instant());
         if (claim.isPresent()) {
-            var remote = new OffSite(parts.continuity(), claim.get(), url());
+            var remote = new OffSite(parts.continuity(), claim.get(), url);
             transfer = Optional.of(new Transfer(parts, follower, remote));
             listing.finish();
             log.atInfo().addKeyValue("url", remote.source().url()).log("uploading the archive");
@@ -210,6 +208,7 @@ final class Uploader implements AutoCloseable {
         Optional<Transfer> held = transfer;
         transfer = Optional.empty();
         newest = Optional.empty();
+        expiryProblem = "";
         held.ifPresent(one -> one.remote().close());
     }
 
@@ -244,10 +243,8 @@ final class Uploader implements AutoCloseable {
         long floor = parts.purgeFloor().get().value();
         Optional<ArchiveFile> end = held.findRestorableEnd();
         // Also while uploads fail: they may be waiting for the space.
-        if (expiry.isOver() || (floor > purged && end.isPresent())) {
-            held.remote().expire(settings.offSiteRetention(), floor);
-            expiry.restart();
-            if (end.isPresent()) {
+        if (expiryPause.isOver() && (expiry.isOver() || (floor > purged && end.isPresent()))) {
+            if (expire(held.remote(), floor) && end.isPresent()) {
                 purged = floor;
             }
         }
@@ -261,6 +258,25 @@ final class Uploader implements AutoCloseable {
                 && held.remote().isOwnUpload(end.get())
                 && !rehearsal.run(held.remote().source(), end.get().last())) {
             follower.takeFull();
+        }
+    }
+
+    /** Returns false on a failure, which must not hold up full backups or end the turn. */
+    private boolean expire(OffSite remote, long floor) {
+        try {
+            remote.expire(settings.offSiteRetention(), floor);
+            expiry.restart();
+            expiryProblem = "";
+            return true;
+        } catch (IOException e) {
+            String reason = RetryLoop.reason(e);
+            if (expiryProblem.isEmpty()) {
+                log.atWarn().addKeyValue("reason", reason).log("cannot delete old off-site files");
+            }
+            expiryProblem = "old files cannot be deleted: " + reason;
+            expiry.finish();
+            expiryPause.restart();
+            return false;
         }
     }
 

@@ -89,10 +89,7 @@ public final class RetryLoop implements AutoCloseable {
             log.atDebug().setCause(e).log(failure);
             return Duration.ofSeconds(1);
         } catch (IOException | RuntimeException e) {
-            String reason =
-                    e instanceof FileSystemException || e.getMessage() == null
-                            ? e.toString()
-                            : e.getMessage();
+            String reason = reason(e);
             if (!closed && problem.isEmpty()) {
                 log.atWarn().addKeyValue("reason", reason).log(failure);
             }
@@ -101,6 +98,13 @@ public final class RetryLoop implements AutoCloseable {
             long spent = began == busySinceNanos ? cpuNanos() - cpuBefore : 0;
             return Duration.ofNanos(Math.clamp(10 * spent, retry.toNanos(), PAUSE_MAX.toNanos()));
         }
+    }
+
+    /** A failure's text for the status. A file system's message is often only a path. */
+    public static String reason(Exception e) {
+        return e instanceof FileSystemException || e.getMessage() == null
+                ? e.toString()
+                : e.getMessage();
     }
 
     private static long cpuNanos() {

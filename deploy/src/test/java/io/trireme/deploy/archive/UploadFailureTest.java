@@ -113,6 +113,31 @@ final class UploadFailureTest {
     }
 
     @Test
+    void fullBackupsAreUploadedWhileDeletionsFail() throws IOException, InterruptedException {
+        try (var server = site.server("a", new InMemoryStore()).start()) {
+            TestSite.upload(server, "before");
+            // Permissions do not stop root. February 30 is read as February 28, so the deletion
+            // of this expired file meets a directory that is not empty.
+            Path directory = TestArchive.files(site.directory(), "trireme-").getFirst();
+            String prefix = "secrets-%019d-%019d-202102".formatted(0, 0);
+            Path obstacle =
+                    Files.createDirectories(directory.resolve(prefix + "28T000000.000Z.sealed/x"));
+            Files.createFile(directory.resolve(prefix + "30T000000.000Z.sealed"));
+            server.stop();
+            server.start();
+            TestArchive.await(() -> server.warnings().contains(prefix));
+
+            RecoveryKey.generate().write(server.recoveryKey());
+            TestSite.upload(server, "after");
+
+            assertEquals("after", site.restore(TestSite.LATEST, server.key()));
+            TestSite.assertContains("old files cannot be deleted", server.warnings());
+            Files.delete(obstacle);
+            TestArchive.await(() -> server.warnings().isEmpty());
+        }
+    }
+
+    @Test
     void oldFilesAreDeletedWhileUploadsFail() throws IOException, InterruptedException {
         var store = new InMemoryStore();
         Path directory;
