@@ -168,6 +168,7 @@ final class BackupVerifyIT {
 
         assertEquals(offSite.toString(), report.path("source").asString());
         assertTrue(report.at("/newest/revision").asLong() >= revision, report::toString);
+        assertEquals(report.requiredAt("/stretches/0/lastTime"), report.at("/newest/time"));
         assertEquals(1, report.at("/newest/secrets").asLong());
         assertEquals(1, report.at("/newest/decrypted").asLong());
         assertEquals(0, report.required("gaps").size());

@@ -84,7 +84,15 @@ public final class Replay {
         return new ChainReplay(source, keys, work, progress, ChainReplay.KEYS_MAX);
     }
 
-    /** The files that were skipped because they are damaged. */
+    /**
+     * The time up to which the archive has all changes, after {@link #to}. An idle cluster's last
+     * change can be hours earlier.
+     */
+    public Optional<Instant> findEndTime() {
+        return catalog.findEnd().map(ArchiveFile::time);
+    }
+
+    /** The files that the restore did without, because they are damaged or were never written. */
     public List<String> damage() {
         return Stream.concat(damage.stream(), skippedSecrets.stream()).toList();
     }
@@ -185,8 +193,10 @@ public final class Replay {
         if (catalog.findNewest(ArchiveFile.Kind.UNSEALED)
                 .filter(marker -> marker.last() <= revision)
                 .isPresent()) {
-            progress.accept(
-                    "warning: the server could not seal its keys at that time, so the restore gets earlier ones");
+            String text =
+                    "the server could not seal its keys at that time, so the restore gets earlier ones";
+            progress.accept("warning: " + text);
+            skippedSecrets.add(text);
         }
         List<ArchiveFile> candidates = catalog.secretsForRestore(revision);
         if (candidates.isEmpty()) {

@@ -25,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +43,7 @@ final class BackupVerifier {
     private final List<String> warnings = new ArrayList<>();
     private List<ArchiveSource.Stretch> stretches = List.of();
     private List<ArchiveSource.Gap> gaps = List.of();
+    private Optional<Instant> archiveEnd = Optional.empty();
 
     /**
      * @param work an empty directory, which the caller deletes
@@ -98,6 +100,7 @@ final class BackupVerifier {
             var replay = new Replay(archive, keys, work, progress);
             Path backup = replay.to(new RestoreTarget.Latest());
             warnings.addAll(replay.damage());
+            archiveEnd = replay.findEndTime();
             return RestorePoint.read(backup, keys, replay.findNewestKeyId());
         }
     }
@@ -126,7 +129,7 @@ final class BackupVerifier {
         return new VerifyReport.Moment(
                 summary.origin().clusterId(),
                 summary.revision().value(),
-                summary.origin().createdAt(),
+                archiveEnd.orElse(summary.origin().createdAt()),
                 summary.keys(),
                 secrets,
                 decrypted);
