@@ -13,11 +13,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 
 /**
  * The writer of a server's keys and settings into its archive. The follower calls it under its lock
@@ -83,9 +83,19 @@ final class Sealer {
      * The server's present and retired recovery keys, and any that was overwritten while it ran.
      */
     RecoveryKeys knownKeys() throws IOException {
-        return new RecoveryKeys(
-                Stream.concat(RecoveryKeys.ofServer(config.pkiDir()).all().stream(), used.stream())
-                        .toList());
+        var keys = new ArrayList<>(used);
+        RecoveryKeys.findCurrent(config.pkiDir()).ifPresent(keys::add);
+        for (String id : RecoveryKeys.retiredIds(config.pkiDir())) {
+            try {
+                keys.add(RecoveryKey.read(RecoveryKeys.retiredFile(config.pkiDir(), id)));
+            } catch (IOException | ConfigException e) {
+                // New uploads do not need it.
+                log.atWarn()
+                        .addKeyValue("reason", e.getMessage())
+                        .log("skipping a retired recovery key");
+            }
+        }
+        return new RecoveryKeys(keys);
     }
 
     Optional<Content> findContent() {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.deploy.backup.RestorePoint;
+import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.deploy.pki.RecoveryKey;
@@ -66,6 +67,21 @@ final class KeyChangeTest {
             assertEquals(List.of(old.id()), site.stretches().getFirst().recoveryKeys());
             assertEquals(List.of(next.id()), site.stretches().getLast().recoveryKeys());
             assertEquals("", server.warnings());
+        }
+    }
+
+    @Test
+    void damagedRetiredKeyDoesNotStopUploads() throws IOException, InterruptedException {
+        try (var server = site.server("a", new InMemoryStore()).start()) {
+            TestSite.upload(server, "before");
+            server.stop();
+            Files.createFile(
+                    RecoveryKeys.retiredFile(server.config.pkiDir(), RecoveryKey.generate().id()));
+
+            TestSite.upload(server.start(), "after");
+
+            assertEquals("after", site.restore(TestSite.LATEST, server.key()));
+            assertEquals(1, site.stretches().size());
         }
     }
 
@@ -167,6 +183,12 @@ final class KeyChangeTest {
             assertEquals("before", site.restore(TestSite.LATEST, server.key()));
 
             server.stop();
+            try (var own = ArchiveSource.at(new ArchiveUrl.Directory(server.directory()))) {
+                Path work = Files.createDirectory(site.root().resolve("work"));
+                var replay = new Replay(own, RecoveryKeys.of(server.key()), work, _ -> {});
+                replay.to(during);
+                TestSite.assertContains("could not seal its keys", replay.damage().toString());
+            }
             Files.delete(file);
             Files.writeString(file, "repaired");
             TestSite.upload(server.start(), "after");
