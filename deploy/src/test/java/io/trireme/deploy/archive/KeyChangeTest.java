@@ -240,4 +240,29 @@ final class KeyChangeTest {
             awaitRehearsals(server, (_, problem) -> problem.isEmpty());
         }
     }
+
+    @Test
+    void archiveWithoutMarkersIsContinuedAfterAnUpgrade() throws IOException, InterruptedException {
+        try (var server = site.server("a", new InMemoryStore()).start()) {
+            var before = TestSite.upload(server, "before");
+            server.stop();
+            Path offSite = TestArchive.files(site.directory(), "trireme-").getFirst();
+            for (Path directory : List.of(offSite, server.directory())) {
+                for (Path file : TestArchive.files(directory, "")) {
+                    if (!file.getFileName().toString().matches("(changes|full|open|secrets)-.*")) {
+                        Files.delete(file);
+                    }
+                }
+            }
+
+            TestSite.upload(server.start(), "after");
+
+            assertEquals("before", site.restore(before, server.key()));
+            assertEquals("after", site.restore(TestSite.LATEST, server.key()));
+            assertEquals(
+                    List.of(List.of(), List.of(server.key().id())),
+                    site.stretches().stream().map(ArchiveSource.Stretch::recoveryKeys).toList());
+            assertEquals("", server.warnings());
+        }
+    }
 }
