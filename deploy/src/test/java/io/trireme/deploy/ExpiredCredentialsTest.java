@@ -49,15 +49,11 @@ final class ExpiredCredentialsTest {
                                         "kubernetes-admin",
                                         Files.readAllBytes(admin.certificate()),
                                         Files.readAllBytes(admin.key())));
-        configure("127.0.0.1");
-    }
-
-    private void configure(String address) throws IOException {
         Path file =
                 Files.writeString(
                         etc.resolve("server.yaml"),
-                        "{name: s, cluster-id: c, data-dir: %1$s/data, pki-dir: %1$s/pki, members: {s: '%2$s:2'}, api-bind: '127.0.0.1:1'}"
-                                .formatted(etc, address));
+                        "{name: s, cluster-id: c, data-dir: %1$s/data, pki-dir: %1$s/pki, members: {s: '127.0.0.1:2'}, api-bind: '127.0.0.1:1'}"
+                                .formatted(etc));
         config = ServerConfig.load(file, List.of());
         option = "--config=" + file;
     }
@@ -82,17 +78,17 @@ final class ExpiredCredentialsTest {
     @Test
     void expiredKubeconfigIsReportedAndRenewed() {
         CertificateRotation.renewDue(config, day(-100));
-        assertEquals(List.of(), new LocalProblems(config).all(day(-32)));
+        assertEquals(List.of(), new LocalProblems(config).warnings(day(-32)));
         assertTrue(
                 new LocalProblems(config)
-                        .all(day(-30))
+                        .warnings(day(-30))
                         .getFirst()
                         .startsWith(kubeconfig + " expires at"));
         assertBothStatusCommandsSay(kubeconfig + " expired at");
 
         assertEquals(0, command.run("certificates", "renew", option), command.err::toString);
 
-        assertEquals(List.of(), new LocalProblems(config).all(day(300)));
+        assertEquals(List.of(), new LocalProblems(config).warnings(day(300)));
     }
 
     @Test
@@ -133,19 +129,5 @@ final class ExpiredCredentialsTest {
             }
             assertEquals(state[2], started.size());
         }
-    }
-
-    @Test
-    void lostAddressIsReportedOnlyOnTheServersMachine() throws IOException {
-        configure("203.0.113.9");
-        assertEquals(List.of(), new LocalProblems(config).all(day(-300)));
-
-        Files.createDirectory(config.dataDir());
-
-        assertTrue(
-                new LocalProblems(config)
-                        .all(day(-300))
-                        .getFirst()
-                        .contains("trireme set-address"));
     }
 }

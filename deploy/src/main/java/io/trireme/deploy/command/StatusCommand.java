@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -56,18 +55,23 @@ public final class StatusCommand implements Callable<Integer> {
         var out = spec.commandLine().getOut();
         try (var reader = cluster.statusReader(timeout.orElse(defaultTimeout()))) {
             while (true) {
-                var status =
-                        reader.readWithAvailability().withWarnings(localProblems(clock.instant()));
+                ClusterStatus status = reader.readWithAvailability();
+                List<String> obstacles = List.of();
+                if (cluster.server().isPresent()) {
+                    var local = new LocalProblems(cluster.server().get());
+                    status = status.withWarnings(local.warnings(clock.instant()));
+                    obstacles = local.obstacles(status);
+                }
                 List<LocalNodeStatus> nodes =
                         cluster.server().isEmpty() ? LocalStatus.nodes(cluster.local()) : List.of();
                 out.println(
                         output.isJson()
-                                ? status.toJson(clock.instant(), nodes)
-                                : StatusTable.of(status, clock.instant()));
+                                ? status.withWarnings(obstacles).toJson(clock.instant(), nodes)
+                                : StatusTable.of(status, clock.instant(), obstacles));
                 if (!output.isJson() && !nodes.isEmpty()) {
                     out.println(StatusTable.ofNodes(nodes, cluster.local().folder()));
                 }
-                if (!output.isJson() && cluster.serverFile().isPresent()) {
+                if (!output.isJson() && obstacles.isEmpty() && cluster.serverFile().isPresent()) {
                     advise(status, cluster.serverFile().get());
                 }
                 out.flush();
@@ -79,10 +83,6 @@ public final class StatusCommand implements Callable<Integer> {
                 Thread.sleep(Duration.ofSeconds(1));
             }
         }
-    }
-
-    private List<String> localProblems(Instant now) {
-        return cluster.server().map(server -> new LocalProblems(server).all(now)).orElse(List.of());
     }
 
     /**

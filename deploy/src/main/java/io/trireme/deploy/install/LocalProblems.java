@@ -7,11 +7,18 @@ import io.trireme.deploy.pki.AdminKubeconfig;
 import io.trireme.deploy.pki.CertificateAuthority;
 import io.trireme.deploy.pki.CertificateRenewal;
 import io.trireme.deploy.pki.Issued;
+import io.trireme.deploy.recovery.StoreReplacement;
+import io.trireme.deploy.server.Founding;
+import io.trireme.deploy.status.ClusterStatus;
+import io.trireme.store.ratis.files.DataFolder;
+import io.trireme.store.ratis.files.DataFolderException;
+import io.trireme.store.ratis.files.Enrollment;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,22 +26,61 @@ import java.util.Optional;
 
 /** The problems that a server's own machine shows, also while the server does not respond. */
 public record LocalProblems(ServerConfig server) {
-    /** Each is a sentence with its remedy. */
-    public List<String> all(Instant now) {
-        var problems = new ArrayList<String>();
-        try {
-            if (server.dataDir().equals(MachineFiles.SYSTEM.store())) {
-                MachineFiles.SYSTEM.findLinkProblem().ifPresent(problems::add);
-            }
-            // Without the directory, this may be the configuration of another machine.
-            if (Files.exists(server.dataDir())) {
-                findLostAddress().ifPresent(problems::add);
-            }
-            findInvalidCertificate(now).ifPresent(problems::add);
-        } catch (IOException | ConfigException e) {
-            problems.add("cannot check this machine's files: " + e.getMessage());
+    /** The reasons why the server cannot work on this machine, each with its remedy. */
+    public List<String> obstacles(ClusterStatus status) throws IOException {
+        if (new StoreReplacement(server).isUnfinished()) {
+            return List.of(
+                    "the recovery of %s was interrupted; run `sudo trireme recover` again, with the same options"
+                            .formatted(server.name()));
         }
-        return problems;
+        var obstacles = new ArrayList<String>();
+        if (server.dataDir().equals(MachineFiles.SYSTEM.store())) {
+            MachineFiles.SYSTEM.findLinkProblem().ifPresent(obstacles::add);
+        }
+        if (!receivesData(status) && lacksStore() && new Founding(server).hasHappened()) {
+            obstacles.add(
+                    "%s has run before, but %s has no store; mount its disk, and restart the server (`sudo systemctl restart trireme-server`). If the disk is lost for good, `sudo trireme recover --dry-run` names the next step"
+                            .formatted(server.name(), server.dataDir()));
+        }
+        // Without the directory, this may be the configuration of another machine.
+        if (Files.exists(server.dataDir())) {
+            String allMoved =
+                    status.hasQuorum() || status.servers().size() == 1
+                            ? ""
+                            : ". If the other servers have moved too, or are lost, run `sudo trireme recover --address NEW_ADDRESS` on one server instead";
+            findLostAddress().ifPresent(problem -> obstacles.add(problem + allMoved));
+        }
+        return obstacles;
+    }
+
+    /** A running server without data gets it from the leader, when it joins or repairs itself. */
+    private boolean receivesData(ClusterStatus status) {
+        return status.hasQuorum()
+                && status.servers().stream()
+                        .anyMatch(
+                                one -> one.name().equals(server.name()) && one.raft().isPresent());
+    }
+
+    /** A server with peers claims an empty directory while it waits for them. */
+    boolean lacksStore() {
+        Path data = server.dataDir();
+        try {
+            return Files.notExists(data)
+                    || (Files.isReadable(data) && !MachineFiles.hasContent(data))
+                    || Enrollment.isUnused(DataFolder.existing(data));
+        } catch (IOException | DataFolderException _) {
+            // The directory is damaged, which the server reports, or closed to this user.
+            return false;
+        }
+    }
+
+    /** The other problems, each with its remedy. */
+    public List<String> warnings(Instant now) {
+        try {
+            return findInvalidCertificate(now).stream().toList();
+        } catch (IOException | ConfigException e) {
+            return List.of("cannot check this machine's files: " + e.getMessage());
+        }
     }
 
     public Optional<String> findLostAddress() throws IOException {

@@ -23,7 +23,7 @@ import java.nio.file.Path;
  * then means a missing disk, and founds no cluster. A restored cluster has a new id, so an older
  * record does not apply to it.
  */
-record Founding(ServerConfig config) {
+public record Founding(ServerConfig config) {
     private static final Logger log = LoggerFactory.getLogger(Founding.class);
 
     /**
@@ -40,7 +40,7 @@ record Founding(ServerConfig config) {
     }
 
     /** Older releases wrote no record, and pki-dir may be read-only, so other traces count too. */
-    boolean hasHappened() {
+    public boolean hasHappened() {
         return (Files.exists(file()) ? isRecorded() : Files.exists(PeerMarker.file(config)))
                 || hasBackups();
     }

@@ -16,7 +16,7 @@ public final class RecoveryAdvice {
     private RecoveryAdvice() {}
 
     /**
-     * Returns nothing if all servers respond.
+     * Returns nothing if all servers respond and have data.
      *
      * @param self the server on whose machine the command runs
      */
@@ -26,12 +26,11 @@ public final class RecoveryAdvice {
                         .filter(server -> server.raft().isEmpty())
                         .map(ServerStatus::name)
                         .toList();
-        if (silent.isEmpty()) {
+        List<String> empty = status.hasQuorum() ? List.of() : withoutData(status);
+        if (silent.isEmpty() && empty.isEmpty()) {
             return Optional.empty();
         }
-        String start =
-                "Start %s if you can; on a server, `trireme status` shows why it has stopped.\n"
-                        .formatted(String.join(", ", silent));
+        String start = start(silent) + mount(empty);
         if (status.hasQuorum()) {
             return Optional.of(
                     silent.contains(self)
@@ -39,9 +38,9 @@ public final class RecoveryAdvice {
                             : start + replace(silent.getFirst()));
         }
         if (status.servers().size() == 1) {
-            return Optional.of(RESTORE);
+            return Optional.of("Start " + self + " if you can.\n" + RESTORE);
         }
-        if (2 * silent.size() < status.servers().size()) {
+        if (2 * (silent.size() + empty.size()) < status.servers().size()) {
             return Optional.of(start);
         }
         return Optional.of(
@@ -52,6 +51,42 @@ public final class RecoveryAdvice {
                 If all servers have new addresses, add --address with that server's new one.
                 """
                         + RESTORE);
+    }
+
+    /**
+     * A server that has lost its disk responds, but cannot vote. In a new cluster none has data.
+     */
+    private static List<String> withoutData(ClusterStatus status) {
+        if (status.servers().stream()
+                .flatMap(server -> server.raft().stream())
+                .noneMatch(raft -> raft.term() > 0)) {
+            return List.of();
+        }
+        return status.servers().stream()
+                .filter(
+                        server ->
+                                server.raft()
+                                        .filter(
+                                                raft ->
+                                                        raft.term() <= 0
+                                                                && raft.appliedIndex() <= 0)
+                                        .isPresent())
+                .map(ServerStatus::name)
+                .toList();
+    }
+
+    private static String start(List<String> silent) {
+        return silent.isEmpty()
+                ? ""
+                : "Start %s if you can; on a server, `trireme status` shows why it has stopped.\n"
+                        .formatted(String.join(", ", silent));
+    }
+
+    private static String mount(List<String> empty) {
+        return empty.isEmpty()
+                ? ""
+                : "There is no data on %s; mount any missing disk, and restart that server.\n"
+                        .formatted(String.join(", ", empty));
     }
 
     private static String replace(String lost) {

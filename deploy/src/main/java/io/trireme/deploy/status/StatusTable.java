@@ -16,6 +16,16 @@ public final class StatusTable {
     private StatusTable() {}
 
     public static String of(ClusterStatus status, Instant now) {
+        return of(status, now, List.of());
+    }
+
+    /**
+     * @param obstacles why this machine's server cannot work. They come first, since they explain
+     *     the rest
+     */
+    public static String of(ClusterStatus status, Instant now, List<String> obstacles) {
+        var text = new StringBuilder();
+        obstacles.forEach(obstacle -> text.append(obstacle).append("\n\n"));
         var rows = new ArrayList<List<String>>();
         rows.add(
                 List.of(
@@ -37,7 +47,7 @@ public final class StatusTable {
                                     .map(one -> String.valueOf(one.server()))
                                     .orElse("-")));
         }
-        var text = new StringBuilder(table(rows)).append('\n');
+        text.append(table(rows)).append('\n');
         rows.clear();
         rows.add(List.of("LEADER OF", "HOLDER", "SINCE", "TRANSITIONS"));
         status.leaders()
@@ -52,7 +62,7 @@ public final class StatusTable {
                                                         .orElse("-"),
                                                 String.valueOf(lease.transitions()))));
         text.append(table(rows));
-        notes(status, now).forEach(note -> text.append('\n').append(note));
+        notes(status, now, obstacles.isEmpty()).forEach(note -> text.append('\n').append(note));
         return text.toString().stripTrailing() + "\n";
     }
 
@@ -87,14 +97,14 @@ public final class StatusTable {
     }
 
     /** What the table alone would not say. */
-    private static List<String> notes(ClusterStatus status, Instant now) {
+    private static List<String> notes(ClusterStatus status, Instant now, boolean mayBeSlow) {
         var notes = new ArrayList<String>();
         status.clusterVersion().ifPresent(version -> notes.add(versionNote(status, version)));
         notes.addAll(status.availability().notes());
         status.secretsUnencrypted()
                 .ifPresent(reason -> notes.add("Secrets are not encrypted at rest: " + reason));
         if (!status.hasQuorum()) {
-            notes.add(quorumNote(status, now));
+            notes.add(quorumNote(status, now, mayBeSlow));
         }
         if (status.servers().stream()
                 .flatMap(server -> server.raft().stream())
@@ -165,7 +175,7 @@ public final class StatusTable {
                 : note;
     }
 
-    private static String quorumNote(ClusterStatus status, Instant now) {
+    private static String quorumNote(ClusterStatus status, Instant now, boolean mayBeSlow) {
         String data =
                 status.asOf(now)
                         .map(time -> "the data shown is " + Times.age(time, now) + " old")
@@ -174,8 +184,12 @@ public final class StatusTable {
         return status.isQuorumKnown()
                 ? "no quorum: %d of %d servers respond, and none is the leader; %s"
                         .formatted(status.count(ServerStatus.State.UP), all, data)
-                : "quorum unknown: %d of %d servers gave no status (try a longer --timeout), and no other is the leader; %s"
-                        .formatted(status.count(ServerStatus.State.UNKNOWN), all, data);
+                : "quorum unknown: %d of %d servers gave no status%s, and no other is the leader; %s"
+                        .formatted(
+                                status.count(ServerStatus.State.UNKNOWN),
+                                all,
+                                mayBeSlow ? " (try a longer --timeout)" : "",
+                                data);
     }
 
     /** Rows with their columns padded to equal width. */

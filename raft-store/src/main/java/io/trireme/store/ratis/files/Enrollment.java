@@ -56,7 +56,7 @@ public record Enrollment(UUID folder, boolean joins, boolean takesPart) {
     }
 
     /** Whether a folder was only ever claimed: no log was begun in it, so it holds nothing. */
-    static boolean isUnused(DataFolder data) throws IOException {
+    public static boolean isUnused(DataFolder data) throws IOException {
         if (read(data).filter(one -> !one.takesPart()).isEmpty()) {
             return false;
         }

@@ -1,0 +1,144 @@
+package io.trireme.deploy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.pki.CertificateRenewal;
+import io.trireme.deploy.server.Server;
+import io.trireme.store.Bytes;
+import io.trireme.store.StoreException;
+import io.trireme.store.Transaction;
+
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+
+/** The remedy that {@code status} names for a server without its disk or its address. */
+@Timeout(300)
+final class StatusAdviceIT {
+    @TempDir private Path directory;
+
+    private Path file(int server) {
+        return directory.resolve("server-" + server).resolve("server.yaml");
+    }
+
+    private ServerConfig config(int server) {
+        return ServerConfig.load(file(server), List.of());
+    }
+
+    private String status(int server, String option) {
+        var command = new CommandRun();
+        assertEquals(
+                1,
+                command.run("status", "--config=" + file(server), option),
+                command.err::toString);
+        return command.out.toString();
+    }
+
+    private void recordEarlierRun(int server) throws IOException {
+        ServerConfig config = config(server);
+        Files.writeString(config.pkiDir().resolve(config.name() + "-founded"), config.clusterId());
+    }
+
+    /** With {@code --config}, the command expects the same API port on all servers. */
+    private void giveSecondServerItsOwnHost() throws IOException {
+        ServerConfig second = config(2);
+        String api = "127.0.0.2:" + config(1).apiBind().port();
+        for (Path file : List.of(file(1), file(2))) {
+            Files.writeString(
+                    file,
+                    Files.readString(file)
+                            .replace(
+                                    second.raftBind().toString(),
+                                    "127.0.0.2:" + second.raftBind().port())
+                            .replace(second.apiBind().toString(), api));
+        }
+        for (var renewal : CertificateRenewal.of(second)) {
+            renewal.renew(List.of("127.0.0.2"), Instant.now());
+        }
+    }
+
+    private static void assertOnlyRemedy(String remedy, String status) {
+        assertTrue(status.lines().findFirst().orElseThrow().contains(remedy), status);
+        assertFalse(status.contains("--timeout") || status.contains("--restore"), status);
+    }
+
+    @Test
+    void onlyServerIsToldToStartOrToMountItsDisk() throws IOException {
+        var _ = LocalCluster.forThisProcess(directory, 1);
+        assertTrue(status(1, "--timeout=60s").contains("\nStart server-1 if you can."));
+
+        recordEarlierRun(1);
+
+        assertOnlyRemedy("mount its disk", status(1, "--timeout=60s"));
+        assertTrue(status(1, "-o=json").contains("mount its disk"));
+    }
+
+    @Test
+    void lostAddressIsReportedOnlyOnTheServersMachine() throws IOException {
+        var _ = LocalCluster.forThisProcess(directory, 1);
+        Files.writeString(
+                file(1),
+                Files.readString(file(1))
+                        .replace(config(1).raftBind().toString(), "203.0.113.9:2380"));
+        // The command asks only api-bind, where this socket never responds.
+        try (var silent = new ServerSocket()) {
+            silent.bind(config(1).apiBind().socketAddress());
+            String elsewhere = status(1, "--timeout=1s");
+            assertTrue(
+                    elsewhere.contains("a longer --timeout") && !elsewhere.contains("set-address"),
+                    elsewhere);
+
+            Files.createDirectories(config(1).dataDir());
+
+            assertOnlyRemedy("trireme set-address", status(1, "--timeout=1s"));
+        }
+    }
+
+    @Test
+    void serverThatRespondsWithoutItsDiskCountsAsLost() throws IOException {
+        try (var members = LocalMembers.of(directory, 2)) {
+            giveSecondServerItsOwnHost();
+            var store = members.open("server-1");
+            var _ = members.open("server-2");
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .ignoreExceptionsInstanceOf(StoreException.class)
+                    .untilAsserted(
+                            () -> store.commit(Transaction.put(Bytes.utf8("/key"), Bytes.EMPTY)));
+        }
+        recordEarlierRun(1);
+        recordEarlierRun(2);
+        Files.move(config(2).dataDir(), directory.resolve("unmounted"));
+
+        try (var _ = Server.open(config(1), InstantSource.system(), new SecureRandom());
+                var _ = Server.open(config(2), InstantSource.system(), new SecureRandom())) {
+            assertOnlyRemedy("mount its disk", status(2, "--timeout=60s"));
+            String survivor = status(1, "--timeout=60s");
+            assertTrue(
+                    survivor.contains("no data on server-2;")
+                            && survivor.contains("    trireme recover\n"),
+                    survivor);
+            var recover = new CommandRun();
+            assertEquals(
+                    0,
+                    recover.run("recover", "--dry-run", "--config=" + file(1)),
+                    recover.err::toString);
+            recover.assertSaid(78, "has no store", "recover", "--dry-run", "--config=" + file(2));
+        }
+    }
+}
