@@ -98,6 +98,9 @@ final class RecoverIT {
             command.assertSaid(2, "pass --yes", recover());
             command.assertSaid(
                     78, "cannot listen on 192.0.2.99", recover("--yes", "--address=192.0.2.99"));
+            Files.writeString(file().resolveSibling("agent.env"), "OPTIONS=--node-ip=127.0.0.1\n");
+            command.assertSaid(
+                    78, "must be an IP address", recover("--yes", "--address=localhost"));
             assertEquals(0, command.run(recover("--dry-run")), command.err::toString);
             assertEquals(before, Files.readString(file()));
 
@@ -130,6 +133,12 @@ final class RecoverIT {
             interruptAt(stage);
             if (stage > 0) {
                 assertThrows(DataFolderException.class, () -> members.open(SURVIVOR));
+                assertEquals(1, command.run("status", "--config=" + file()));
+                assertTrue(
+                        command.out
+                                .toString()
+                                .startsWith("the recovery of server-1 was interrupted"),
+                        command.out::toString);
             }
 
             assertEquals(0, command.run(recover("--yes")), command.err::toString);
@@ -138,6 +147,28 @@ final class RecoverIT {
             requireOldStore(oldId);
             assertFalse(Files.exists(config().dataDir().resolve("recovering")));
         }
+    }
+
+    @Test
+    void kubeconfigLosesTheOldVirtualIpAndKeepsItsOtherEntries() throws IOException {
+        try (var members = LocalMembers.of(directory, 1)) {
+            write(members.open(SURVIVOR), "kept");
+        }
+        int port = config().apiBind().port();
+        Files.writeString(
+                file(),
+                RecoveredConfig.withVirtualIp(ConfigText.read(file()), "192.0.2.9")
+                        .put("api-bind", "api-bind: 0.0.0.0:" + port)
+                        .put("api-advertise", "api-advertise: 127.0.0.1:" + port)
+                        .text());
+        String text = "server: https://%s:" + port + "\ntoken: another\n";
+        Path kubeconfig =
+                Files.writeString(
+                        directory.resolve("admin.kubeconfig"), text.formatted("192.0.2.9"));
+
+        assertEquals(0, command.run(recover("--yes", "--virtual-ip=none")), command.err::toString);
+
+        assertEquals(text.formatted("127.0.0.1"), Files.readString(kubeconfig));
     }
 
     private void interruptAt(int stage) throws IOException {

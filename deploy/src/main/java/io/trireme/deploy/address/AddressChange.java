@@ -88,6 +88,16 @@ public final class AddressChange {
                 file.toString(), after.equals(before) ? "unchanged" : changedKeys(before, after));
     }
 
+    /**
+     * Changes nothing, and asks no other server.
+     *
+     * @throws ConfigException if a certificate or the agent's settings cannot take the address
+     */
+    public void requirePossible() throws IOException {
+        var _ = editSiblings();
+        var _ = lackingCertificates();
+    }
+
     private ConfigText edit(ConfigText text) {
         var addresses = new LinkedHashMap<List<String>, HostPort>();
         addresses.put(List.of("members", config.name()), config.raftBind());
@@ -121,8 +131,7 @@ public final class AddressChange {
         return "new address in " + String.join(", ", changed.keySet());
     }
 
-    /** The old names stay: the server is reached at its old address until it restarts. */
-    private void addToCertificates(Instant now) throws IOException {
+    private List<CertificateRenewal> lackingCertificates() throws IOException {
         var lacking = new ArrayList<CertificateRenewal>();
         for (var renewal : CertificateRenewal.of(config)) {
             Path certificate = renewal.files().certificate();
@@ -143,7 +152,12 @@ public final class AddressChange {
                 lacking.add(renewal);
             }
         }
-        for (var renewal : lacking) {
+        return lacking;
+    }
+
+    /** The old names stay: the server is reached at its old address until it restarts. */
+    private void addToCertificates(Instant now) throws IOException {
+        for (var renewal : lackingCertificates()) {
             if (!dryRun) {
                 renewal.renew(List.of(host), now);
             }

@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.names.IpAddress;
 import io.trireme.api.names.IpRange;
+import io.trireme.api.text.TextFiles;
 import io.trireme.deploy.address.AddressChange;
 import io.trireme.deploy.cluster.RestoredCluster;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigText;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.PeerMarker;
+import io.trireme.deploy.pki.AdminKubeconfig;
 import io.trireme.deploy.pki.DurableFile;
 import io.trireme.deploy.recovery.RecoveredConfig;
 import io.trireme.deploy.recovery.StoreReplacement;
@@ -73,6 +75,9 @@ public final class Recover {
      */
     public Plan plan() throws IOException, InterruptedException {
         requireAddress();
+        if (options.address().isPresent()) {
+            addressChange().requirePossible();
+        }
         var interrupted = new StoreReplacement(old);
         if (interrupted.isUnfinished()) {
             progress.accept(
@@ -81,10 +86,10 @@ public final class Recover {
                             + " was interrupted. This run finishes it.");
             return new Plan(ConfigText.read(file), interrupted, List.of(), true);
         }
-        if (!MachineFiles.hasContent(old.dataDir())) {
+        if (new LocalProblems(old).lacksStore()) {
             throw new ConfigException(
                     old.dataDir()
-                            + " is empty, so there is nothing to recover here. Mount its disk, or recover on another server. If no server has its data, use `trireme init --restore`");
+                            + " has no store, so there is nothing to recover here. Mount its disk. If that is lost, run `trireme status` on another server. If no server has its data, run `trireme init --restore URL --recovery-key FILE` on an empty machine, or here after `trireme leave --force`");
         }
         ConfigText text = edit();
         var store = new StoreReplacement(text.load());
@@ -203,10 +208,8 @@ public final class Recover {
         }
         finish(plan);
         ServerConfig server = machine.findServer().orElseThrow();
-        if (options.virtualIp().isPresent()) {
-            // It names the old virtual IP, and is written again once the server is ready.
-            Files.deleteIfExists(machine.files().adminKubeconfig());
-        }
+        // The operator's confirmation and the copy may have taken any time.
+        machine.waiter().resetDeadline();
         machine.start(Service.SERVER);
         try (var admin = Machine.adminOf(server)) {
             machine.awaitServer(server, admin);
@@ -242,24 +245,42 @@ public final class Recover {
             BackupSummary copied =
                     plan.store().prepare(survivor, RestoredCluster.REVISION_BUMP, clock.instant());
             DurableFile.write(file, plan.configuration().text().getBytes(UTF_8), true);
+            updateKubeconfig(plan.store().recovered());
             progress.accept(
                     "Recovered %d keys, up to revision %s."
                             .formatted(copied.keys(), copied.revision()));
         }
     }
 
+    /** Replaces the old virtual IP. The operator may have added other credentials to the file. */
+    private void updateKubeconfig(ServerConfig recovered) throws IOException {
+        Optional<Path> kubeconfig = AdminKubeconfig.find(old).map(AdminKubeconfig::file);
+        if (options.virtualIp().isPresent() && kubeconfig.isPresent()) {
+            MachineFiles.write(
+                    kubeconfig.get(),
+                    TextFiles.decode(Files.readAllBytes(kubeconfig.get()))
+                            .replace(
+                                    "https://" + old.apiForClients(),
+                                    "https://" + recovered.apiForClients()));
+        }
+    }
+
+    /** The stores are exchanged last, because a later run resumes only until then. */
     private void finish(Plan plan) throws IOException, InterruptedException {
         Files.deleteIfExists(PeerMarker.file(old));
-        plan.store().finish();
         if (options.address().isPresent()) {
             // The only voter needs no leader to change its address.
-            new AddressChange(
-                            file,
-                            options.address().get(),
-                            false,
-                            (what, how) -> progress.accept(what + ": " + how))
-                    .run(clock.instant(), Duration.ZERO);
+            addressChange().run(clock.instant(), Duration.ZERO);
         }
+        plan.store().finish();
+    }
+
+    private AddressChange addressChange() {
+        return new AddressChange(
+                file,
+                options.address().orElseThrow(),
+                false,
+                (what, how) -> progress.accept(what + ": " + how));
     }
 
     /** A cluster setting overrides the file that the recovery has changed. */

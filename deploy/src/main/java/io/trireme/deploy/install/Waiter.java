@@ -19,7 +19,7 @@ final class Waiter {
 
     private final Services services;
     private final Duration timeout;
-    private final Deadline deadline;
+    private Deadline deadline;
     private final Set<Service> watched = EnumSet.noneOf(Service.class);
 
     Waiter(Services services, Duration timeout) {
@@ -43,6 +43,11 @@ final class Waiter {
         NotYetException(String message) {
             super(message);
         }
+    }
+
+    /** Gives the later waits the whole time limit. */
+    void resetDeadline() {
+        deadline = Deadline.in(timeout);
     }
 
     /** Makes all later waits fail as soon as the service has exited. */

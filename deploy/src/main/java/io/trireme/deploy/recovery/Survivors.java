@@ -98,7 +98,7 @@ public record Survivors(
         if (leader.isPresent()) {
             throw rejection(
                     leader.get() + " leads a working cluster",
-                    "To rejoin it, run `trireme leave --force` here, and then the command that `trireme token create --server` prints there. To keep this server's data instead, stop the other servers first");
+                    "Start this server. If it cannot start, run `trireme leave --force` here, and then the command that `trireme token create --server` prints there. To keep this server's data instead, stop the other servers first");
         }
         List<String> voters =
                 members.stream()
