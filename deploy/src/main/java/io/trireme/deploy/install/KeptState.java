@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
@@ -30,9 +31,14 @@ record KeptState(MachineFiles files, Path data, Path keys) {
 
     /** Whether the server has old data or retired keys, which servers that joined later lack. */
     boolean hasOlderCopies() throws IOException {
+        if (!RecoveryKeys.retiredIds(files.pki()).isEmpty()) {
+            return true;
+        }
         try (var inStore = Files.list(files.store())) {
-            return inStore.anyMatch(DamagedData::isCopy)
-                    || RecoveryKeys.ofServer(files.pki()).all().size() > 1;
+            return inStore.anyMatch(DamagedData::isCopy);
+        } catch (NoSuchFileException _) {
+            // The operator has moved data-dir, and `leave` deletes nothing there.
+            return false;
         }
     }
 

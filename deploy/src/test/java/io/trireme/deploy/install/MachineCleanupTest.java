@@ -144,6 +144,16 @@ final class MachineCleanupTest {
     }
 
     @Test
+    void movedStoreAndDamagedRetiredKeyDoNotPreventLeaving() throws Exception {
+        var kept = KeptState.at(files, machine.now());
+        assertFalse(kept.hasOlderCopies());
+
+        write(files.pki().resolve("recovery-retired-0123456789abcdef.key"), "damaged");
+
+        assertTrue(kept.hasOlderCopies());
+    }
+
+    @Test
     void lastServerIsNotSentToAnotherServer() throws Exception {
         install(Map.of());
 
