@@ -20,7 +20,6 @@ record ClusterDeletion(LocalCluster cluster) {
 
     /** Call it before a new cluster writes its first file. */
     static void recordEarlierFiles(Path directory) throws IOException {
-        PrivateFolder.make(directory);
         if (Files.notExists(directory.resolve(EARLIER))) {
             var names = new ArrayList<>(names(directory));
             names.remove("lock");

@@ -133,9 +133,6 @@ public final class LocalCluster {
             Place place, Shape shape, InstantSource clock, RandomGenerator random)
             throws IOException {
         RestoredCluster.refuseUnfinished(place.folder());
-        if (ClusterLayout.find(place.folder()).isEmpty()) {
-            ClusterDeletion.recordEarlierFiles(place.folder());
-        }
         return prepare(place, shape, clock, random);
     }
 
@@ -178,6 +175,9 @@ public final class LocalCluster {
         }
         layout = layout.withEtcd(ports);
         var cluster = new LocalCluster(place.folder(), place.launcher(), layout);
+        if (existing.isEmpty() && !RestoredCluster.isUnfinished(place.folder())) {
+            ClusterDeletion.recordEarlierFiles(place.folder());
+        }
         cluster.writeFiles(clock);
         layout.save(place.folder());
         return cluster;

@@ -98,11 +98,15 @@ public final class RestoredCluster {
      * @throws ConfigException if a restore into the folder did not end
      */
     static void refuseUnfinished(Path folder) {
-        if (Files.exists(folder.resolve(MARK))) {
+        if (isUnfinished(folder)) {
             throw new ConfigException(
                     "the restore into "
                             + folder
                             + " did not finish; delete the directory and restore again");
         }
+    }
+
+    static boolean isUnfinished(Path folder) {
+        return Files.exists(folder.resolve(MARK));
     }
 }

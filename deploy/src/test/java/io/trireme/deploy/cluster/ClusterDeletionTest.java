@@ -1,8 +1,10 @@
 package io.trireme.deploy.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.deploy.pki.RecoveryKeys;
@@ -13,8 +15,11 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
 
 final class ClusterDeletionTest {
     @TempDir private Path directory;
@@ -34,6 +39,34 @@ final class ClusterDeletionTest {
 
         assertEquals(List.of(thesis), left());
         assertTrue(notes.getFirst().endsWith(": my thesis.tex"), notes::toString);
+    }
+
+    @Test
+    void rejectedClusterLeavesNoRecordThatWouldMissLaterFiles() throws IOException {
+        var place =
+                new LocalCluster.Place(
+                        directory,
+                        Optional.empty(),
+                        directory.resolve("kubeconfig"),
+                        directory.resolve("trireme"));
+        var uplinkWithoutRuntime =
+                new LocalCluster.Shape(
+                        Optional.of(1),
+                        Optional.of(0),
+                        Optional.of(0),
+                        Optional.empty(),
+                        Optional.of(true));
+
+        assertThrows(
+                ConfigException.class,
+                () ->
+                        LocalCluster.openOrCreate(
+                                place,
+                                uplinkWithoutRuntime,
+                                InstantSource.system(),
+                                RandomGenerator.getDefault()));
+
+        assertEquals(List.of(), left());
     }
 
     @Test
