@@ -61,6 +61,12 @@ public final class Init {
         // The CA does not exist yet, and the checks do not depend on its hash.
         machine.check(Optional.of(planned), agent(planned, new CaHash("0".repeat(64))))
                 .requirePassed();
+        return installOrUndo(record, settings, tokenLifetime);
+    }
+
+    JoinCommands installOrUndo(
+            InstallRecord record, ServerSettings settings, Optional<Duration> tokenLifetime)
+            throws IOException, InterruptedException {
         return machine.install(
                 record, () -> install(settings, tokenLifetime), this::requireNoNewWrites);
     }
