@@ -211,12 +211,13 @@ public final class Recover {
         // The operator's confirmation and the copy may have taken any time.
         machine.waiter().resetDeadline();
         machine.start(Service.SERVER);
+
+        if (machine.findAgent().isPresent()
+                && (options.address().isPresent() || !services.isRunning(Service.AGENT))) {
+            services.restart(Service.AGENT);
+        }
         try (var admin = Machine.adminOf(server)) {
             machine.awaitServer(server, admin);
-            if (machine.findAgent().isPresent()
-                    && (options.address().isPresent() || !services.isRunning(Service.AGENT))) {
-                services.restart(Service.AGENT);
-            }
             warnOfOldSubnet(machine.findServer().orElseThrow());
             return RejoinCommands.create(machine, server, admin, plan.others());
         }
