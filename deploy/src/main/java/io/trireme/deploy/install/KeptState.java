@@ -51,6 +51,9 @@ record KeptState(MachineFiles files, Path data, Path keys) {
         if (MachineFiles.hasContent(files.pki())) {
             parts.add("the keys and the configuration in " + keys);
         }
+        if (MachineFiles.hasContent(files.audit())) {
+            parts.add("the audit log in " + audit());
+        }
         return Optional.of(String.join(", and ", parts)).filter(text -> !text.isEmpty());
     }
 
@@ -68,8 +71,22 @@ record KeptState(MachineFiles files, Path data, Path keys) {
                                 .replace(files.pki().toString(), keys.resolve("pki").toString()));
             }
         }
-        if (MachineFiles.hasContent(files.store()) && !rename(files.store(), data)) {
-            copy(files.store(), data);
+        moveIfUsed(files.store(), data);
+        moveIfUsed(files.audit(), audit());
+    }
+
+    /** Whether {@link #keep} covers a part of the machine's state. */
+    boolean covers(Path state) {
+        return List.of(files.store(), files.pki(), files.serverConfig()).contains(state);
+    }
+
+    private Path audit() {
+        return files.audit().resolveSibling("audit-" + data.getFileName());
+    }
+
+    private static void moveIfUsed(Path directory, Path target) throws IOException {
+        if (MachineFiles.hasContent(directory) && !rename(directory, target)) {
+            copy(directory, target);
         }
     }
 

@@ -124,12 +124,13 @@ public final class Leave {
         String state =
                 Stream.concat(files.ownState().stream(), archive.stream())
                         .filter(Files::exists)
+                        .filter(path -> keeps.isEmpty() || !aside.covers(path))
                         .map(Path::toString)
                         .collect(Collectors.joining(", "));
         steps.add(
                 new Step(
-                        "stop the services, remove pods and network rules, and delete the services' log files and "
-                                + state,
+                        "stop the services, remove pods and network rules, and delete the services' log files"
+                                + (state.isEmpty() ? "" : " and " + state),
                         () -> {
                             machine.wipe(options.force(), keeps.map(_ -> aside));
                             if (archive.isPresent()) {
@@ -191,13 +192,13 @@ public final class Leave {
         server.ifPresent(
                 config ->
                         machine.report(
-                                "The cluster keeps this member. Unless it was replaced or this machine is a clone, run on another server: trireme store member remove "
+                                "The cluster keeps this member. Unless the cluster was recovered, or another machine has its name, run on another server: trireme store member remove "
                                         + config.name()));
         machine.findAgent()
                 .ifPresent(
                         agent ->
                                 machine.report(
-                                        "The cluster keeps this node. Unless it was replaced or this machine is a clone, run: kubectl delete node "
+                                        "The cluster keeps this node. If no machine will use its name, run: kubectl delete node "
                                                 + agent.nodeName()));
     }
 

@@ -154,6 +154,17 @@ final class MachineCleanupTest {
     }
 
     @Test
+    void forcedLeaveKeepsTheAuditLog() throws Exception {
+        install(Map.of());
+        write(files.audit().resolve("a.log"), "events");
+
+        forceLeave();
+
+        String kept = reported.toString().replaceFirst(".*the audit log in (\\S+);.*", "$1");
+        assertEquals("events", Files.readString(Path.of(kept, "a.log")));
+    }
+
+    @Test
     void lastServerIsNotSentToAnotherServer() throws Exception {
         install(Map.of());
 
