@@ -7,6 +7,8 @@ import io.trireme.deploy.cluster.RestoredCluster;
 import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.install.OldServers;
+import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.store.Revision;
 import io.trireme.store.backup.BackupFileException;
 import io.trireme.store.backup.BackupSummary;
@@ -20,13 +22,16 @@ import picocli.CommandLine.Spec;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** What is made of a backup, for every command that makes something of one. */
 final class RestoreOptions {
@@ -206,6 +211,9 @@ final class RestoreOptions {
         if (explained(point, first, config.pkiDir())) {
             point.installSecrets(config.pkiDir());
             point.issueCertificates(config, InstantSource.system().instant());
+            if (!point.isDrill()) {
+                requireNoOldQuorum(point, config);
+            }
             point.installData(config, first);
             out.println(
                     "Restored. Do the same on the other servers"
@@ -215,6 +223,25 @@ final class RestoreOptions {
                                                             + point.summary().revision())
                                     .orElse("")
                             + ", then start all of them.");
+        }
+    }
+
+    /** It needs the operator's certificate, which the restore may only just have issued. */
+    private void requireNoOldQuorum(RestorePoint point, ServerConfig config) throws IOException {
+        var admin = ClusterPki.admin(config.pkiDir());
+        if (!Stream.of(admin.ca(), admin.certificate(), admin.key()).allMatch(Files::isReadable)) {
+            spec.commandLine()
+                    .getOut()
+                    .printf(
+                            "The old servers were not asked, because %s lacks admin.crt, admin.key or ca.crt. If they still run, starting this server at a member's address stops them for good.%n",
+                            config.pkiDir());
+            return;
+        }
+        try {
+            OldServers.read(point.file()).requireNoQuorumWith(config);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while asking the backup's servers");
         }
     }
 

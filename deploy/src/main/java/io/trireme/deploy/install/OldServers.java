@@ -26,11 +26,11 @@ import java.util.concurrent.TimeUnit;
  * The API servers that ran when a backup was taken. They stop for good once a restore of their
  * cluster responds at a member's address (decision 0060), even if they have a quorum.
  */
-record OldServers(List<HostPort> apis) {
+public record OldServers(List<HostPort> apis) {
     private static final String LEASES = "/trireme/masterleases/";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    static OldServers read(Path backup) throws IOException {
+    public static OldServers read(Path backup) throws IOException {
         var apis = new ArrayList<HostPort>();
         var _ =
                 BackupReader.read(
@@ -59,7 +59,8 @@ record OldServers(List<HostPort> apis) {
     /**
      * @throws ConfigException if one is ready, and has a member at the restored server's address
      */
-    void requireNoQuorumWith(ServerConfig restored) throws IOException, InterruptedException {
+    public void requireNoQuorumWith(ServerConfig restored)
+            throws IOException, InterruptedException {
         var calls =
                 apis.stream()
                         .<Callable<Optional<String>>>map(api -> () -> findObjection(api, restored))
@@ -82,6 +83,10 @@ record OldServers(List<HostPort> apis) {
             throws IOException, InterruptedException {
         try (var old = JoinClient.asAdmin(List.of(JoinClient.url(api)), restored.pkiDir())) {
             old.requireReady();
+            // Servers that are restored one after another may already run the new cluster.
+            if (old.findClusterId().equals(Optional.of(restored.clusterId()))) {
+                return Optional.empty();
+            }
             return old.members()
                     .valueStream()
                     .filter(

@@ -1,6 +1,7 @@
 package io.trireme.deploy.join;
 
 import io.trireme.api.nodeclaim.NodeClaim;
+import io.trireme.api.timeline.TimelineReport;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 import javax.net.ssl.SSLContext;
@@ -137,6 +139,18 @@ public final class JoinClient implements AutoCloseable {
     /** The store's members, as the server that responds knows them. */
     public JsonNode members() throws InterruptedException {
         return JoinApi.JSON.readTree(send(ApiCall.get("/trireme/v1/members"))).path("members");
+    }
+
+    /** Empty if the server does not tell, as one of release 0.3.0. */
+    public Optional<String> findClusterId() throws InterruptedException {
+        try {
+            return JoinApi.JSON
+                    .readTree(send(ApiCall.get(TimelineReport.PATH)))
+                    .path("clusterId")
+                    .stringValueOpt();
+        } catch (ApiClientException _) {
+            return Optional.empty();
+        }
     }
 
     private static ApiCall post(String path, Object body) {

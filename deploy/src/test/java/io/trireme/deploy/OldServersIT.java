@@ -1,7 +1,9 @@
-package io.trireme.deploy.install;
+package io.trireme.deploy;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +12,7 @@ import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.install.OldServers;
 import io.trireme.deploy.join.JoinClient;
 import io.trireme.deploy.server.Server;
 import io.trireme.store.Bytes;
@@ -28,6 +31,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.UUID;
 
 final class OldServersIT {
     @TempDir Path root;
@@ -45,10 +49,33 @@ final class OldServersIT {
         return root.resolve("backup");
     }
 
+    private int storeRestore(ServerConfig at, String clusterId) throws IOException {
+        Path file =
+                Files.writeString(
+                        root.resolve("server.yaml"),
+                        """
+                        name: server-1
+                        cluster-id: %s
+                        data-dir: %s
+                        pki-dir: %s
+                        members: {server-1: "%s"}
+                        api-bind: %s
+                        """
+                                .formatted(
+                                        clusterId,
+                                        root.resolve("data"),
+                                        at.pkiDir(),
+                                        at.raftBind(),
+                                        at.apiBind()));
+        return new CommandRun().run("store", "restore", root + "/backup", "--config=" + file);
+    }
+
     @Test
     void restoreIsRefusedOnlyAtTheAddressOfAWorkingClustersMember() throws Exception {
-        ServerConfig member =
-                LocalCluster.forThisProcess(root.resolve("old"), 1).configuration("server-1");
+        var cluster = LocalCluster.forThisProcess(root.resolve("old"), 1);
+        ServerConfig member = cluster.configuration("server-1");
+        ServerConfig restored =
+                cluster.configuration("server-1", "--cluster-id=" + UUID.randomUUID());
         var old = OldServers.read(backupWith(member.apiBind()));
         try (var _ = Server.open(member, InstantSource.system(), new SecureRandom());
                 var admin =
@@ -63,9 +90,14 @@ final class OldServersIT {
 
             assertDoesNotThrow(() -> old.requireNoQuorumWith(elsewhere));
             String message =
-                    assertThrows(ConfigException.class, () -> old.requireNoQuorumWith(member))
+                    assertThrows(ConfigException.class, () -> old.requireNoQuorumWith(restored))
                             .getMessage();
             assertTrue(message.contains("`trireme store member remove server-1`"), message);
+
+            assertEquals(78, storeRestore(member, restored.clusterId()));
+            assertFalse(Files.exists(root.resolve("data")));
+            // The server that responds is now one that was restored earlier.
+            assertEquals(0, storeRestore(member, member.clusterId()));
         }
         try (var silent = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
             var lost =
@@ -73,7 +105,7 @@ final class OldServersIT {
                             List.of(
                                     member.apiBind(),
                                     new HostPort("127.0.0.1", silent.getLocalPort())));
-            assertTimeout(Duration.ofSeconds(45), () -> lost.requireNoQuorumWith(member));
+            assertTimeout(Duration.ofSeconds(45), () -> lost.requireNoQuorumWith(restored));
         }
     }
 }
