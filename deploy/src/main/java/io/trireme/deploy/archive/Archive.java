@@ -162,6 +162,10 @@ public final class Archive implements AutoCloseable {
                                 catalog.times().findWarning(config.name()),
                                 uploader.flatMap(Uploader::findWarning))
                         .flatMap(Optional::stream)
+                        .toList(),
+                Stream.concat(
+                                guard.formerArchives().stream(),
+                                uploader.stream().flatMap(Uploader::formerArchives))
                         .toList());
     }
 

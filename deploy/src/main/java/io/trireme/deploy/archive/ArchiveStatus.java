@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  * @param offSite empty without {@code archive-url}
  * @param recoveryKey the id of the key with which the server seals
  * @param notices warnings of recent events, such as a fork or a step of the clock
+ * @param formerArchives the locations of the archives that were set aside, which no purge changes
  */
 public record ArchiveStatus(
         String off,
@@ -36,7 +37,8 @@ public record ArchiveStatus(
         long purged,
         Optional<OffSite> offSite,
         String recoveryKey,
-        List<String> notices) {
+        List<String> notices,
+        List<String> formerArchives) {
     /** Twice the time after which an idle cluster uploads that nothing has changed. */
     private static final Duration OFF_SITE_AGE_MAX = Duration.ofMinutes(1);
 
@@ -47,6 +49,7 @@ public record ArchiveStatus(
     public ArchiveStatus {
         recoveryKey = Objects.requireNonNullElse(recoveryKey, "");
         notices = List.copyOf(Objects.requireNonNullElse(notices, List.of()));
+        formerArchives = List.copyOf(Objects.requireNonNullElse(formerArchives, List.of()));
     }
 
     /**

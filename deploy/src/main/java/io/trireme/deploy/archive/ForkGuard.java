@@ -13,6 +13,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -22,7 +23,7 @@ import java.util.regex.Pattern;
 /**
  * The tie between a server's own archive and one history. The file {@code position} is never behind
  * the changes beside it. An archive that the store does not continue is set aside. Only the
- * follower calls it, except for the warning.
+ * follower calls it, except for the status.
  */
 final class ForkGuard {
     private static final Logger log = LoggerFactory.getLogger(ForkGuard.class);
@@ -39,6 +40,7 @@ final class ForkGuard {
     private String recorded = "";
     private boolean hasSetAside;
     private volatile Optional<Origin> origin = Optional.empty();
+    private volatile List<String> formerArchives = List.of();
 
     ForkGuard(String server, Continuity continuity, InstantSource clock) {
         this.server = server;
@@ -74,6 +76,23 @@ final class ForkGuard {
             Files.write(files.directory().resolve(Origin.FILE_NAME), begun.encode());
             origin = Optional.of(begun);
         }
+        Path parent = files.directory().getParent();
+        formerArchives =
+                new DirectoryStorage(parent)
+                        .directories().stream()
+                                .filter(this::isFormer)
+                                .map(name -> parent.resolve(name).toString())
+                                .toList();
+    }
+
+    private boolean isFormer(String name) {
+        return name.startsWith(files.directory().getFileName() + "-")
+                || origin.filter(own -> own.predecessors().containsKey(name)).isPresent();
+    }
+
+    /** The directories of this server's earlier histories, as of the last {@link #open}. */
+    List<String> formerArchives() {
+        return formerArchives;
     }
 
     /** Records the store's position before its changes are written. */

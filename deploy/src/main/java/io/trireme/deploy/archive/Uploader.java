@@ -1,5 +1,6 @@
 package io.trireme.deploy.archive;
 
+import java.util.stream.Stream;
 import io.trireme.deploy.config.ArchiveSettings;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ConfigException;
@@ -127,6 +128,13 @@ final class Uploader implements AutoCloseable {
                         origin ->
                                 origin.findWarning(
                                         "the off-site archive", parts.clock().instant()));
+    }
+
+    /** The URLs of the off-site archive's predecessors, which an operator may have deleted. */
+    Stream<String> formerArchives() {
+        return transfer.flatMap(held -> held.remote().findOrigin()).stream()
+                .flatMap(origin -> origin.predecessors().keySet().stream())
+                .map(name -> url.resolve(name).toString());
     }
 
     /** A time from before a step back of the clock would make the off-site copy seem newer. */

@@ -210,6 +210,24 @@ public final class ArchiveCommand implements Runnable {
                                                 .formatted(name, revision)
                                         : "The archive of %s is off, so it was not purged. If it was on before, delete it from backup-dir.\n"
                                                 .formatted(name)));
+        List<String> former =
+                servers.entrySet().stream()
+                        .flatMap(
+                                server ->
+                                        server.getValue().formerArchives().stream()
+                                                .map(
+                                                        place ->
+                                                                "  "
+                                                                        + server.getKey()
+                                                                        + ": "
+                                                                        + place
+                                                                        + "\n"))
+                        .toList();
+        if (!former.isEmpty()) {
+            text.append(
+                    "These archives from before a revert, recovery or restore were not purged, because each may be the last copy of its history. They keep old Secrets until you delete them:\n");
+            former.forEach(text::append);
+        }
         ArchiveStatus.findVersioningNote(servers).ifPresent(note -> text.append(note).append('\n'));
         return text
                 + "A server that is down purges when it returns. Scheduled backups are not changed.";

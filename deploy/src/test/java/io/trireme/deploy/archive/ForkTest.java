@@ -91,6 +91,17 @@ final class ForkTest {
             TestSite.assertContains("the off-site archive is a new one", server.warnings());
             TestSite.assertContains("the archive of memory is a new one", server.warnings());
             TestSite.assertContains(reason, server.warnings());
+
+            long floor = server.archive.purge().value();
+            TestArchive.await(
+                    () ->
+                            ArchiveStatus.pendingPurge(Map.of("a", server.archive.status()), floor)
+                                    .isEmpty());
+            List<String> kept = server.archive.status().formerArchives();
+            assertEquals(2, kept.size(), kept::toString);
+            for (String archive : kept) {
+                assertEquals("abandoned", restore(Path.of(archive), server).get("/k"));
+            }
         }
     }
 

@@ -18,7 +18,7 @@ final class ArchivePurgeTest {
     private static final long PURGE = 10;
 
     private static ArchiveStatus server(
-            String off, long purged, boolean uploader, long purgedOffSite) {
+            String off, long purged, boolean uploader, long purgedOffSite, String... former) {
         var offSite =
                 new ArchiveStatus.OffSite(
                         uploader,
@@ -41,7 +41,8 @@ final class ArchivePurgeTest {
                 purged,
                 Optional.of(offSite),
                 "",
-                List.of());
+                List.of(),
+                List.of(former));
     }
 
     @Test
@@ -74,5 +75,17 @@ final class ArchivePurgeTest {
         assertTrue(said.contains("Purged the archive of a before revision 10."), said);
         assertTrue(said.contains("The archive of b is off, so it was not purged."), said);
         assertFalse(said.contains("Purged the archive of b"), said);
+        assertFalse(said.contains("keep old Secrets"), said);
+    }
+
+    @Test
+    void archivesThatWereSetAsideAreNamed() {
+        ArchiveStatus own = server("", PURGE, true, PURGE, "/backups/old", "s3://b/old");
+
+        String said = ArchiveCommand.describePurge(new TreeMap<>(Map.of("a", own)), PURGE);
+
+        assertTrue(
+                said.contains("until you delete them:\n  a: /backups/old\n  a: s3://b/old\n"),
+                said);
     }
 }

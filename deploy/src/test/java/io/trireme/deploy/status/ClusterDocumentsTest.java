@@ -476,7 +476,7 @@ final class ClusterDocumentsTest {
                         0,
                         Optional.of(offSite),
                         "",
-                        List.of());
+                        List.of(), List.of());
         cluster.server("s1").backups =
                 new Backups(true, false, Optional.empty(), Optional.of(archive));
 
