@@ -126,13 +126,14 @@ final class OffSite implements AutoCloseable {
     }
 
     /** Deletes what is too old, and what a purge has replaced. The newest chain always stays. */
-    void expire(Duration retention, long purgeFloor) throws IOException {
+    void expire(Duration retention, Standstill standstill, long purgeFloor) throws IOException {
         Catalog present = requireContinued();
+        Duration ageMax = retention.minus(standstill.measure(present));
         Catalog listed = present.without(ArchiveFile::isSegment);
         Catalog kept = listed.without(Catalog.purgedBy(purgeFloor));
         kept =
                 kept.without(
-                        kept.planExpired(present.times().olderThan(retention), Long.MAX_VALUE)
+                        kept.planExpired(present.times().olderThan(ageMax), Long.MAX_VALUE)
                                 ::contains);
         List<ArchiveFile> fulls = kept.all(ArchiveFile.Kind.FULL);
         if (fulls.isEmpty()) {

@@ -29,6 +29,7 @@ final class Uploader implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(250);
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration LIST_INTERVAL = Duration.ofMinutes(10);
+private static final Duration EXPIRY_PAUSE = Duration.ofSeconds(10);
 
     private final ArchiveParts parts;
     private final Follower follower;
@@ -63,8 +64,12 @@ final class Uploader implements AutoCloseable {
     private final AtomicLong gaps = new AtomicLong();
     private final Countdown uploadPause;
     private final Countdown listing = new Countdown(LIST_INTERVAL);
-    private final Countdown expiry = new Countdown(LIST_INTERVAL);
-    private final Countdown expiryPause = new Countdown(Duration.ofSeconds(10));
+    private final Countdown expiry;
+private final Countdown expiryPause = new Countdown(EXPIRY_PAUSE);
+
+/** It outlasts a claim, because the turn passes around while a bucket is full. */
+private final Standstill standstill = new Standstill();
+
     private volatile String expiryProblem = "";
     private volatile Optional<Transfer> transfer = Optional.empty();
 
@@ -89,6 +94,7 @@ final class Uploader implements AutoCloseable {
         this.sealRequest = new SealRequest(parts.store());
         this.url = settings.offSite().orElseThrow();
         this.uploadPause = new Countdown(settings.uploadInterval());
+this.expiry = new Countdown(Duration.ofSeconds(Math.clamp(settings.offSiteRetention().toSeconds(), EXPIRY_PAUSE.toSeconds(), LIST_INTERVAL.toSeconds())));
     }
 
     void start() {
@@ -272,7 +278,7 @@ final class Uploader implements AutoCloseable {
     /** Returns false on a failure, which must not hold up full backups or end the turn. */
     private boolean expire(OffSite remote, long floor) {
         try {
-            remote.expire(settings.offSiteRetention(), floor);
+            remote.expire(settings.offSiteRetention(), standstill, floor);
             expiry.restart();
             expiryProblem = "";
             return true;

@@ -1,5 +1,7 @@
 package io.trireme.deploy.archive;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trireme.deploy.pki.RecoveryKey;
@@ -137,8 +139,10 @@ final class UploadFailureTest {
         }
     }
 
-    @Test
-    void oldFilesAreDeletedWhileUploadsFail() throws IOException, InterruptedException {
+    /** With the longer retention, the files reach their age only after the last upload. */
+@ParameterizedTest
+@CsvSource({"5, 1s", "0, 9s"})
+void oldFilesAreDeletedWhileUploadsFail(int ageSeconds, String retention) throws IOException, InterruptedException {
         var store = new InMemoryStore();
         Path directory;
         try (var server = site.server("a", store).start()) {
@@ -149,7 +153,7 @@ final class UploadFailureTest {
                 key.write(server.recoveryKey());
                 TestSite.upload(server, key.id());
             }
-            server.ahead = Duration.ofSeconds(5);
+            server.ahead = Duration.ofSeconds(ageSeconds);
             TestSite.upload(server, "new");
             directory = TestArchive.files(site.directory(), "trireme-").getFirst();
             assertEquals(3, TestArchive.files(directory, "full-").size());
@@ -157,7 +161,7 @@ final class UploadFailureTest {
         Files.delete(directory.resolve("unfinished"));
         Files.createFile(directory.resolve("unfinished"));
 
-        try (var server = site.server("a", store, "--archive-url-retention=1s").start()) {
+        try (var server = site.server("a", store, "--archive-url-retention=" + retention).start()) {
             TestArchive.await(
                     () ->
                             server.warnings().contains("is failing")
