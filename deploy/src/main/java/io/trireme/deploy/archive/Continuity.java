@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.trireme.api.timeline.Position;
 import io.trireme.api.timeline.Relation;
+import io.trireme.deploy.pki.RecoveryKeys;
 import io.trireme.deploy.timeline.Timeline;
 import io.trireme.store.StoreException;
 
@@ -64,14 +65,24 @@ record Continuity(Timeline timeline, LocalArchive files, Sealer sealer) {
         if (byRevision.isPresent() || last.isEmpty()) {
             return byRevision;
         }
-        Optional<byte[]> content = source.findContent(last.get(), sealer.knownKeys());
+        RecoveryKeys keys = sealer.knownKeys();
+        Optional<byte[]> content = source.findContent(last.get(), keys);
         if (content.isPresent()) {
             return checkPosition(positionIn(content.get()));
         }
-        return endsWithOwnBlock(last.get())
-                ? Optional.empty()
-                : Optional.of(
-                        "the archive's last file is damaged, or sealed with a recovery key that this server lacks");
+        if (endsWithOwnBlock(last.get())) {
+            return Optional.empty();
+        }
+        Optional<String> expected =
+                catalog.findKey(last.get().last())
+                        .map(ArchiveFile::label)
+                        .filter(id -> keys.find(id).isEmpty() && sealer.expectsKey(id));
+        if (expected.isPresent()) {
+            throw new IOException(
+                    "it waits for the rotation to bring the recovery key " + expected.get());
+        }
+        return Optional.of(
+                "the archive's last file is damaged, or sealed with a recovery key that this server lacks");
     }
 
     private static String positionIn(byte[] segment) {

@@ -3,6 +3,7 @@ package io.trireme.deploy.archive;
 import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.pki.CaFiles;
 import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.deploy.pki.RecoveryKeys;
 
@@ -10,10 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -28,6 +31,7 @@ final class Sealer {
     private static final Logger log = LoggerFactory.getLogger(Sealer.class);
 
     private static final int ATTEMPTS_MAX = 3;
+    private static final Duration KEY_WAIT_MAX = Duration.ofMinutes(10);
 
     /**
      * The newest sealed content.
@@ -53,6 +57,7 @@ final class Sealer {
     private volatile Optional<RecoveryKey> key = Optional.empty();
     private volatile String problem = "";
     private final Set<RecoveryKey> used = ConcurrentHashMap.newKeySet();
+    private final Map<String, Countdown> awaited = new ConcurrentHashMap<>();
 
     Sealer(ServerConfig config, LocalArchive files, InstantSource clock) {
         this.config = config;
@@ -96,6 +101,21 @@ final class Sealer {
             }
         }
         return new RecoveryKeys(keys);
+    }
+
+    /**
+     * Whether a rotation may soon bring a key that this server lacks. One that is stuck does not.
+     */
+    boolean expectsKey(String id) {
+        return Files.exists(CaFiles.rotationFile(config))
+                && !awaited.computeIfAbsent(
+                                id,
+                                _ -> {
+                                    var wait = new Countdown(KEY_WAIT_MAX);
+                                    wait.restart();
+                                    return wait;
+                                })
+                        .isOver();
     }
 
     Optional<Content> findContent() {

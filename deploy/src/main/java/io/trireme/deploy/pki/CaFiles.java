@@ -251,4 +251,11 @@ public record CaFiles(Path pkiDir) {
             PemFiles.write(file, text, KEYS.contains(name));
         }
     }
+
+    /**
+     * The file that a server has while it takes part in a rotation of the CAs or the recovery key.
+     */
+    public static Path rotationFile(ServerConfig config) {
+        return config.pkiDir().resolve(config.name() + "-rotation.key");
+    }
 }

@@ -250,6 +250,6 @@ final class ServerSteps {
     }
 
     private Path savedFile() {
-        return config.pkiDir().resolve(config.name() + "-rotation.key");
+        return CaFiles.rotationFile(config);
     }
 }

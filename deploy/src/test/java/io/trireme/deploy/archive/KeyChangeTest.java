@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.pki.CaFiles;
 import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.deploy.pki.RecoveryKeys;
@@ -67,6 +68,30 @@ final class KeyChangeTest {
             assertEquals(List.of(old.id()), site.stretches().getFirst().recoveryKeys());
             assertEquals(List.of(next.id()), site.stretches().getLast().recoveryKeys());
             assertEquals("", server.warnings());
+        }
+    }
+
+    @Test
+    void serverThatIsElectedDuringARotationWaitsForTheNewKey()
+            throws IOException, InterruptedException {
+        var store = new InMemoryStore();
+        var next = RecoveryKey.generate();
+        try (var a = site.server("a", store).start()) {
+            TestSite.upload(a, "before");
+            RecoveryKeys.replace(a.config.pkiDir(), next);
+            TestSite.upload(a, "between");
+        }
+        try (var b = site.server("b", store)) {
+            Files.createFile(CaFiles.rotationFile(b.config));
+            b.start();
+            TestArchive.await(() -> !b.warnings().isEmpty());
+            TestSite.assertContains("bring the recovery key " + next.id(), b.warnings());
+
+            RecoveryKeys.replace(b.config.pkiDir(), next);
+            TestSite.upload(b, "after");
+
+            assertEquals("after", site.restore(TestSite.LATEST, next));
+            assertEquals(1, TestArchive.files(site.directory(), "trireme-").size());
         }
     }
 
