@@ -2,6 +2,7 @@ package io.trireme.deploy.cluster;
 
 import io.trireme.api.io.Durable;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.pki.DurableFile;
 import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.deploy.pki.RecoveryKey;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 
 /** The deletion of a local cluster's directory, which spares what is not the cluster's alone. */
@@ -65,13 +67,29 @@ record ClusterDeletion(LocalCluster cluster) {
                                 .anyMatch(this::mayHaveBackupsElsewhere);
         var copies = new ArrayList<Path>();
         if (needed) {
-            for (RecoveryKey key : RecoveryKeys.ofServer(cluster.pkiFolder()).all()) {
-                Path copy = Path.of("%s.recovery-%s.key".formatted(cluster.folder(), key.id()));
-                key.write(copy);
-                copies.add(copy);
+            Path pkiDir = cluster.pkiFolder();
+            var files = new LinkedHashMap<String, Path>();
+            RecoveryKeys.findCurrent(pkiDir)
+                    .ifPresent(key -> files.put(key.id(), RecoveryKey.file(pkiDir)));
+            // Retired keys are not parsed: someone may be able to repair a damaged one.
+            for (String id : RecoveryKeys.retiredIds(pkiDir)) {
+                files.putIfAbsent(id, RecoveryKeys.retiredFile(pkiDir, id));
+            }
+            for (var file : files.entrySet()) {
+                copies.add(keep(file.getKey(), file.getValue()));
             }
         }
         return copies;
+    }
+
+    /** A damaged key must not replace the good copy that an earlier deletion has left. */
+    private Path keep(String id, Path key) throws IOException {
+        Path copy = Path.of("%s.recovery-%s.key".formatted(cluster.folder(), id));
+        while (Files.exists(copy) && Files.mismatch(copy, key) >= 0) {
+            copy = Path.of(copy + ".other");
+        }
+        DurableFile.write(copy, Files.readAllBytes(key), true);
+        return copy;
     }
 
     private boolean mayHaveBackupsElsewhere(ClusterLayout.Member server) {

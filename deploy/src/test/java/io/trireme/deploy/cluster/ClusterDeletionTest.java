@@ -86,6 +86,21 @@ final class ClusterDeletionTest {
     }
 
     @Test
+    void damagedRetiredKeyStaysBesideAnEarlierCopy() throws IOException {
+        var cluster = LocalCluster.forThisProcess(directory.resolve("c"), 1);
+        Files.createFile(EncryptionKey.besideLocalCluster(cluster.pkiFolder()));
+        var key = RecoveryKey.generate();
+        Path earlier = directory.resolve("c.recovery-" + key.id() + ".key");
+        key.write(earlier);
+        Files.writeString(RecoveryKeys.retiredFile(cluster.pkiFolder(), key.id()), "damaged");
+
+        assertEquals(2, cluster.delete().size());
+
+        assertEquals(key, RecoveryKey.read(earlier));
+        assertEquals("damaged", Files.readString(Path.of(earlier + ".other")));
+    }
+
+    @Test
     void currentAndRetiredKeysOfAManualBackupStay() throws IOException {
         var cluster = LocalCluster.forThisProcess(directory.resolve("c"), 1);
         Files.createFile(EncryptionKey.besideLocalCluster(cluster.pkiFolder()));
