@@ -11,6 +11,9 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -103,14 +106,34 @@ final class UploadTurn {
             failurePause.restart();
         }
         if (!asked || !failurePause.isOver()) {
-            LeaseId held = lease;
-            lease = LeaseId.NONE;
-            store.leases().revoke(held);
+            resign();
         } else if (renewal.isOver()) {
             if (!(store.leases().renew(lease) instanceof LeaseOutcome.Granted)) {
                 lease = LeaseId.NONE;
             }
             renewal.restart();
+        }
+    }
+
+    private void resign() {
+        LeaseId held = lease;
+        lease = LeaseId.NONE;
+        store.leases().revoke(held);
+    }
+
+    /**
+     * Frees a substitute's turn, after the last {@link #reconcile}. It waits only briefly for a
+     * quorum.
+     */
+    void close() {
+        if (!lease.equals(LeaseId.NONE)) {
+            try {
+                CompletableFuture.runAsync(this::resign, Thread::startVirtualThread)
+                        .orTimeout(2, TimeUnit.SECONDS)
+                        .join();
+            } catch (CompletionException e) {
+                log.atDebug().setCause(e).log("the substitute's lease is left to expire");
+            }
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.trireme.deploy.archive;
 
-import java.util.stream.Stream;
 import io.trireme.deploy.config.ArchiveSettings;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ConfigException;
@@ -18,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The threads that copy a server's archive off site while it has the {@link UploadTurn}. An outage
@@ -29,7 +29,7 @@ final class Uploader implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(250);
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration LIST_INTERVAL = Duration.ofMinutes(10);
-private static final Duration EXPIRY_PAUSE = Duration.ofSeconds(10);
+    private static final Duration EXPIRY_PAUSE = Duration.ofSeconds(10);
 
     private final ArchiveParts parts;
     private final Follower follower;
@@ -65,10 +65,10 @@ private static final Duration EXPIRY_PAUSE = Duration.ofSeconds(10);
     private final Countdown uploadPause;
     private final Countdown listing = new Countdown(LIST_INTERVAL);
     private final Countdown expiry;
-private final Countdown expiryPause = new Countdown(EXPIRY_PAUSE);
+    private final Countdown expiryPause = new Countdown(EXPIRY_PAUSE);
 
-/** It outlasts a claim, because the turn passes around while a bucket is full. */
-private final Standstill standstill = new Standstill();
+    /** It outlasts a claim, because the turn passes around while a bucket is full. */
+    private final Standstill standstill = new Standstill();
 
     private volatile String expiryProblem = "";
     private volatile Optional<Transfer> transfer = Optional.empty();
@@ -94,7 +94,13 @@ private final Standstill standstill = new Standstill();
         this.sealRequest = new SealRequest(parts.store());
         this.url = settings.offSite().orElseThrow();
         this.uploadPause = new Countdown(settings.uploadInterval());
-this.expiry = new Countdown(Duration.ofSeconds(Math.clamp(settings.offSiteRetention().toSeconds(), EXPIRY_PAUSE.toSeconds(), LIST_INTERVAL.toSeconds())));
+        this.expiry =
+                new Countdown(
+                        Duration.ofSeconds(
+                                Math.clamp(
+                                        settings.offSiteRetention().toSeconds(),
+                                        EXPIRY_PAUSE.toSeconds(),
+                                        LIST_INTERVAL.toSeconds())));
     }
 
     void start() {
@@ -300,5 +306,6 @@ this.expiry = new Countdown(Duration.ofSeconds(Math.clamp(settings.offSiteRetent
         maintenance.close();
         changes.close();
         release();
+        turn.close();
     }
 }

@@ -1,7 +1,5 @@
 package io.trireme.deploy.archive;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trireme.deploy.pki.RecoveryKey;
@@ -12,6 +10,8 @@ import io.trireme.store.memory.InMemoryStore;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,6 +85,18 @@ final class UploadFailureTest {
     }
 
     @Test
+    void substituteFreesTheTurnWhenItStops() throws IOException, InterruptedException {
+        var store = new InMemoryStore();
+
+        try (var b = site.server("b", member(store, "b", new AtomicReference<>("a"))).start()) {
+            var _ = new StoreKey(store, "substitute-wanted").put("a");
+            TestArchive.await(() -> uploads(b));
+        }
+
+        assertEquals(Optional.empty(), new StoreKey(store, "substitute").find());
+    }
+
+    @Test
     void ownFilesThatWereDeletedAreReplaced() throws IOException, InterruptedException {
         try (var server = site.server("a", new InMemoryStore()).start()) {
             TestSite.upload(server, "before");
@@ -140,9 +152,10 @@ final class UploadFailureTest {
     }
 
     /** With the longer retention, the files reach their age only after the last upload. */
-@ParameterizedTest
-@CsvSource({"5, 1s", "0, 9s"})
-void oldFilesAreDeletedWhileUploadsFail(int ageSeconds, String retention) throws IOException, InterruptedException {
+    @ParameterizedTest
+    @CsvSource({"5, 1s", "0, 9s"})
+    void oldFilesAreDeletedWhileUploadsFail(int ageSeconds, String retention)
+            throws IOException, InterruptedException {
         var store = new InMemoryStore();
         Path directory;
         try (var server = site.server("a", store).start()) {
