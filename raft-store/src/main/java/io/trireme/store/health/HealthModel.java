@@ -48,9 +48,9 @@ public final class HealthModel {
         /**
          * Adds the peers whose data differs. They cannot be relied on to report that themselves.
          */
-        public Result withDiffering(Set<String> peers) {
+        public Result withDiffering(Map<String, Symptom> peers) {
             var unhealthy = new TreeMap<>(health.unhealthy());
-            peers.forEach(peer -> unhealthy.put(peer, Symptom.DIFFERS));
+            unhealthy.putAll(peers);
             return new Result(
                     new Health(health.self(), unhealthy, health.othersCanServe(), health.stalled()),
                     excluded);

@@ -66,7 +66,7 @@ final class HistoryWatch implements AutoCloseable {
     private void round() throws InterruptedException {
         mark();
         try {
-            if (++rounds % ROUNDS_PER_COMPARISON == 0 || !guard.differing().isEmpty()) {
+            if (++rounds % ROUNDS_PER_COMPARISON == 0 || !guard.differing().symptoms().isEmpty()) {
                 guard.check(client, member.members().all());
             }
         } catch (StoreException.Unavailable e) {

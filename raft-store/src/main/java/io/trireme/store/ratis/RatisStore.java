@@ -201,7 +201,7 @@ public final class RatisStore implements Store {
         this.metrics = new StoreMetrics(registry, watches::openCount, disk::space);
         var histories =
                 new HistoryGuard(config, new RecordedHistory(own::readUntilClosed), this::onFault);
-        var comparison = new StateComparison(config, folder, histories::compared);
+        var comparison = new StateComparison(config, folder, histories.differing()::hashCompared);
         var clock = new LeaseClock(System::nanoTime);
         var users = new AuthCache(rows);
         try (RowView view = rows.view()) {

@@ -9,6 +9,7 @@ import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.history.HistoryExchange.Finding;
 import io.trireme.store.ratis.history.HistoryExchange.Peer;
 import io.trireme.store.ratis.leader.OwnDivision;
+import io.trireme.store.ratis.monitor.DifferingPeers;
 import io.trireme.store.ratis.transport.HistoryMessage;
 import io.trireme.store.ratis.transport.PeerClient;
 
@@ -20,8 +21,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -34,7 +33,7 @@ public final class HistoryGuard {
     private final HistoryExchange exchange;
     private final StopReasons reasons;
     private final Consumer<Throwable> onFault;
-    private final Set<String> differing = ConcurrentHashMap.newKeySet();
+    private final DifferingPeers differing = new DifferingPeers(System::nanoTime);
     private final AtomicBoolean stopped = new AtomicBoolean();
 
     public HistoryGuard(StoreConfig config, StoreHistory own, Consumer<Throwable> onFault) {
@@ -44,18 +43,8 @@ public final class HistoryGuard {
         this.onFault = onFault;
     }
 
-    /** The peers whose state or history differed when it was last compared. */
-    public Set<String> differing() {
-        return Set.copyOf(differing);
-    }
-
-    /** Records the result of a comparison with a peer. */
-    public void compared(String member, boolean differs) {
-        if (differs) {
-            differing.add(member);
-        } else {
-            differing.remove(member);
-        }
+    public DifferingPeers differing() {
+        return differing;
     }
 
     /** A request never stops this member: any copy of a server can send one. */
@@ -66,7 +55,7 @@ public final class HistoryGuard {
                     && !request.sender().equals(config.self())
                     && (HistoryExchange.isFork(request.match())
                             || HistoryExchange.isFork(reply.match()))) {
-                differing.add(request.sender());
+                differing.markForked(request.sender());
             }
             return reply;
         } catch (StoreException.Unavailable e) {
@@ -154,8 +143,10 @@ public final class HistoryGuard {
     }
 
     private void note(String member, Peer peer) {
-        if (peer == Peer.FORKED || peer == Peer.CONTAINED || peer == Peer.AHEAD) {
-            compared(member, peer == Peer.FORKED);
+        if (peer == Peer.FORKED) {
+            differing.markForked(member);
+        } else if (peer == Peer.CONTAINED || peer == Peer.AHEAD) {
+            differing.markSame(member);
         }
     }
 

@@ -34,7 +34,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** Runs a member's {@link HealthModel}, and starts an election when the leader is unhealthy. */
 public final class HealthMonitor implements AutoCloseable {
@@ -46,7 +45,7 @@ public final class HealthMonitor implements AutoCloseable {
     private final LeaderHistory history;
     private final LeaderLoss leaderLoss;
     private final PeerProbes probes;
-    private final Supplier<Set<String>> differing;
+    private final DifferingPeers differing;
     private final CountDownLatch closed = new CountDownLatch(1);
 
     /** Guarded by itself. */
@@ -62,7 +61,7 @@ public final class HealthMonitor implements AutoCloseable {
             LogProgress log,
             LeaderHistory history,
             LeaderLoss leaderLoss,
-            Supplier<Set<String>> differing) {
+            DifferingPeers differing) {
         this.differing = differing;
         this.self = config.self();
         this.heartbeatAgeMax = config.timeouts().electionTimeoutMin();
@@ -91,7 +90,7 @@ public final class HealthMonitor implements AutoCloseable {
      * quorum exists.
      */
     public boolean excludes(String member) {
-        return result.excluded().contains(member) || differing.get().contains(member);
+        return result.excluded().contains(member) || differing.excludes(member);
     }
 
     /** Responds to a peer's probe. */
@@ -128,7 +127,7 @@ public final class HealthMonitor implements AutoCloseable {
         Observation seen = observe(division, members);
         Health before = health();
         synchronized (model) {
-            result = model.step(seen, elapsedMillis).withDiffering(differing.get());
+            result = model.step(seen, elapsedMillis).withDiffering(differing.symptoms());
         }
         for (RaftPeer peer : GroupStatus.peers(members)) {
             if (!peer.getId().equals(division.getId())) {

@@ -86,7 +86,7 @@ public record RpcParts(
                         metrics.logProgress(),
                         history,
                         leaderLoss,
-                        histories::differing),
+                        histories.differing()),
                 histories,
                 new AtomicBoolean(),
                 metrics);
