@@ -90,7 +90,8 @@ public record ClusterStatus(
                 .filter(
                         cause ->
                                 server.state() != ServerStatus.State.DOWN
-                                        || cause.equals(Symptom.DIFFERS.cause()));
+                                        || cause.equals(Symptom.DIFFERS.cause())
+                                        || cause.equals(Symptom.DAMAGED.cause()));
     }
 
     /** Why the leader of one of {@link #leaders} gets no work done. */

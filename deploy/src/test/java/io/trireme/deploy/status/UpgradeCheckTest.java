@@ -98,6 +98,18 @@ final class UpgradeCheckTest {
     }
 
     @Test
+    void statusDoesNotSuggestARecoveryForADamagedServer() {
+        var leader =
+                with(A, new HealthFindings(Map.of("c", Symptom.DAMAGED.cause()), false, Map.of()));
+        var down = ServerStatus.unreachable("c", Optional.empty(), "c:1", State.DOWN, "no process");
+
+        String table = StatusTable.of(ClusterStatus.of(List.of(leader, B, down)), Instant.EPOCH);
+
+        assertTrue(table.contains("\nc: its state is damaged; it repairs itself"), table);
+        assertFalse(table.contains("trireme recover"), table);
+    }
+
+    @Test
     void statusSaysWhyAServerWithOtherDataIsDown() {
         var leader =
                 with(A, new HealthFindings(Map.of("c", Symptom.DIFFERS.cause()), false, Map.of()));

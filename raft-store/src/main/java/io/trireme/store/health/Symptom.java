@@ -6,7 +6,13 @@ package io.trireme.store.health;
  * @param cause in an operator's words, without the member's name
  */
 public record Symptom(Kind kind, String cause) {
-    /** The only symptom that still explains a member after it has stopped. */
+    /** A state with a wrong hash. It still explains a member after that has stopped. */
+    public static final Symptom DAMAGED =
+            new Symptom(
+                    Kind.APPLY,
+                    "its state is damaged; it repairs itself from its peers when it restarts, or its log says why not");
+
+    /** Another history. It too explains a member that has stopped. */
     public static final Symptom DIFFERS =
             new Symptom(
                     Kind.APPLY,

@@ -51,7 +51,7 @@ public final class DifferingPeers {
 
     public Map<String, Symptom> symptoms() {
         var symptoms = new TreeMap<String, Symptom>();
-        wrongHashNanos.keySet().forEach(peer -> symptoms.put(peer, Symptom.DIFFERS));
+        wrongHashNanos.keySet().forEach(peer -> symptoms.put(peer, Symptom.DAMAGED));
         forked.forEach(peer -> symptoms.put(peer, Symptom.DIFFERS));
         return symptoms;
     }

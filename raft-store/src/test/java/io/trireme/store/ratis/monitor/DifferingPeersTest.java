@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.store.health.Symptom;
+
 import org.junit.jupiter.api.Test;
 
+import java.util.Map;
 import java.util.Set;
 
 class DifferingPeersTest {
@@ -27,5 +30,14 @@ class DifferingPeersTest {
         assertTrue(peers.excludes("a"));
         peers.hashCompared("a", false);
         assertEquals(Set.of("b"), peers.symptoms().keySet());
+    }
+
+    @Test
+    void wrongHashIsDamageUnlessTheHistoryHasForked() {
+        peers.markForked("b");
+        peers.hashCompared("a", true);
+        peers.hashCompared("b", true);
+
+        assertEquals(Map.of("a", Symptom.DAMAGED, "b", Symptom.DIFFERS), peers.symptoms());
     }
 }
