@@ -3,10 +3,8 @@ package io.trireme.store.core;
 import io.trireme.store.Bytes;
 
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * What members say of the running hash of their state, as part of the state.
@@ -49,6 +47,7 @@ public final class Attestations {
         return head.entries() / INTERVAL != (head.entries() - entries) / INTERVAL;
     }
 
+    /** Only release 0.3.0 and older read these rows, but all members must have the same state. */
     static void remember(PendingRows rows, Command.Attest attest) {
         rows.put(
                 RowKeys.attestation(attest.entries(), attest.member()),
@@ -60,21 +59,6 @@ public final class Attestations {
                 rows.delete(old.row());
             }
         }
-    }
-
-    /** What members reported at a point, by member. */
-    public static Map<String, Long> reports(RowView rows, long entries) {
-        Map<String, Long> reports = new TreeMap<>();
-        Bytes from = RowKeys.attestation(entries, "");
-        try (RowCursor cursor = rows.scan(from, RowKeys.attestation(entries + 1, ""))) {
-            while (cursor.next()) {
-                byte[] row = cursor.row().array();
-                byte[] name = Arrays.copyOfRange(row, from.sizeBytes(), row.length);
-                String member = Bytes.wrap(name).toUtf8();
-                reports.put(member, ByteBuffer.wrap(cursor.value().array()).getLong());
-            }
-        }
-        return reports;
     }
 
     /**

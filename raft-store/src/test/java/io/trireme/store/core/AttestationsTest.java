@@ -3,12 +3,16 @@ package io.trireme.store.core;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.trireme.store.Bytes;
 import io.trireme.store.memory.InMemoryRows;
 
 import org.junit.jupiter.api.Test;
 
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 
 class AttestationsTest {
@@ -42,13 +46,13 @@ class AttestationsTest {
         attest("b", 512, 6);
         attest("a", 1024, 7);
         try (RowView view = rows.view()) {
-            assertEquals(Map.of("a", 5L, "b", 6L), Attestations.reports(view, 512));
-            assertEquals(Map.of("a", 7L), Attestations.reports(view, 1024));
+            assertEquals(Map.of("a", 5L, "b", 6L), reports(view, 512));
+            assertEquals(Map.of("a", 7L), reports(view, 1024));
         }
         attest("a", 512L * 40, 8);
         try (RowView view = rows.view()) {
-            assertEquals(Map.of(), Attestations.reports(view, 512));
-            assertEquals(Map.of("a", 8L), Attestations.reports(view, 512L * 40));
+            assertEquals(Map.of(), reports(view, 512));
+            assertEquals(Map.of("a", 8L), reports(view, 512L * 40));
         }
     }
 
@@ -65,5 +69,20 @@ class AttestationsTest {
             result = StateTransition.apply(decoded, view);
         }
         rows.write(result.changes());
+    }
+
+    /** Reads the rows as release 0.3.0 does. */
+    private static Map<String, Long> reports(RowView rows, long entries) {
+        Map<String, Long> reports = new TreeMap<>();
+        Bytes from = RowKeys.attestation(entries, "");
+        try (RowCursor cursor = rows.scan(from, RowKeys.attestation(entries + 1, ""))) {
+            while (cursor.next()) {
+                byte[] row = cursor.row().array();
+                byte[] name = Arrays.copyOfRange(row, from.sizeBytes(), row.length);
+                String member = Bytes.wrap(name).toUtf8();
+                reports.put(member, ByteBuffer.wrap(cursor.value().array()).getLong());
+            }
+        }
+        return reports;
     }
 }

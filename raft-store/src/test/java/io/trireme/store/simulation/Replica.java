@@ -7,6 +7,7 @@ import io.trireme.store.core.Entry;
 import io.trireme.store.core.EntryBounds;
 import io.trireme.store.core.EntryCodec;
 import io.trireme.store.core.EntryReply;
+import io.trireme.store.core.HashReports;
 import io.trireme.store.core.LeaseRows;
 import io.trireme.store.core.PendingRows;
 import io.trireme.store.core.RowKeys;
@@ -43,7 +44,7 @@ final class Replica {
     private final LongSupplier nanoTime;
     private final BooleanSupplier endsInEntry;
     private final SimulatedDisk disk;
-    private final TreeMap<Long, Long> ownHashes = new TreeMap<>();
+    private final HashReports ownHashes = new HashReports(ATTEST_ENTRIES);
     private final Map<Place, Proposer> proposers = new HashMap<>();
     private Optional<Snapshot> snapshot = Optional.empty();
     private Optional<PendingRows> compactionStep = Optional.empty();
@@ -244,7 +245,7 @@ final class Replica {
         if (head.entries() / ATTEST_ENTRIES == (head.entries() - group.size()) / ATTEST_ENTRIES) {
             return Optional.empty();
         }
-        ownHashes.put(head.entries(), head.hash());
+        ownHashes.addOwn(head);
         return Optional.of(new Command.Attest("replica-" + id, head.entries(), head.hash()));
     }
 
@@ -263,14 +264,15 @@ final class Replica {
     }
 
     private void compare(Command command) {
-        if (command instanceof Command.Attest(_, long entries, _)
-                && ownHashes.containsKey(entries)) {
-            var reports = Attestations.reports(disk.view(), entries);
-            long own = ownHashes.get(entries);
-            if (Attestations.judge(reports, own, Cluster.REPLICAS)
-                    instanceof Attestations.Differs differs) {
-                throw new AssertionError("replica %d: %s".formatted(id, differs));
-            }
+        if (command instanceof Command.Attest attest) {
+            ownHashes.add(attest).ifPresent(this::judge);
+        }
+    }
+
+    private void judge(HashReports.Point point) {
+        if (Attestations.judge(point.reports(), point.hash(), Cluster.REPLICAS)
+                instanceof Attestations.Differs differs) {
+            throw new AssertionError("replica %d: %s".formatted(id, differs));
         }
     }
 

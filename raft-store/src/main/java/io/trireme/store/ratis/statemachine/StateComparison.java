@@ -3,6 +3,7 @@ package io.trireme.store.ratis.statemachine;
 import io.trireme.store.core.Attestations;
 import io.trireme.store.core.Command;
 import io.trireme.store.core.Entry;
+import io.trireme.store.core.HashReports;
 import io.trireme.store.core.StateHead;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.DataFolder;
@@ -13,7 +14,6 @@ import org.slf4j.LoggerFactory;
 
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -32,21 +32,16 @@ import java.util.function.Supplier;
  */
 public final class StateComparison {
     private static final Logger LOG = LoggerFactory.getLogger(StateComparison.class);
-    private static final int OWN_MAX = 64;
 
     private final DataFolder folder;
     private final String self;
     private final BiConsumer<String, Boolean> onCompared;
 
-    /** By interval: a state that differs may also have counted other entries. */
-    private final TreeMap<Long, Point> own = new TreeMap<>();
+    private final HashReports own = new HashReports(Attestations.INTERVAL);
 
     private final AtomicBoolean proposing = new AtomicBoolean();
     private volatile Consumer<Command.Attest> proposer = _ -> {};
     private volatile Supplier<Set<String>> voters;
-
-    /** This member's hash after a number of entries, and the reports for that number, by member. */
-    private record Point(long hash, Map<String, Long> reports) {}
 
     /**
      * @param onCompared is told whether a peer differs from a majority that includes this member
@@ -83,10 +78,7 @@ public final class StateComparison {
         if (!Attestations.due(head, entries)) {
             return;
         }
-        own.put(head.entries() / Attestations.INTERVAL, new Point(head.hash(), new TreeMap<>()));
-        while (own.size() > OWN_MAX) {
-            own.pollFirstEntry();
-        }
+        own.addOwn(head);
         var attest = new Command.Attest(self, head.entries(), head.hash());
         if (proposing.compareAndSet(false, true)) {
             Thread.ofVirtual().name("store-" + self + "-attest").start(() -> propose(attest));
@@ -115,18 +107,13 @@ public final class StateComparison {
         for (Entry entry : entries) {
             for (Command command : entry.commands()) {
                 if (command instanceof Command.Attest attest) {
-                    compare(attest);
+                    own.add(attest).ifPresent(point -> compare(attest, point));
                 }
             }
         }
     }
 
-    private void compare(Command.Attest attest) {
-        Point point = own.get(attest.entries() / Attestations.INTERVAL);
-        if (point == null) {
-            return;
-        }
-        point.reports().put(attest.member(), attest.hash());
+    private void compare(Command.Attest attest, HashReports.Point point) {
         Set<String> judges = voters.get();
         var reports = new TreeMap<>(point.reports());
         reports.keySet().retainAll(judges);
