@@ -476,7 +476,8 @@ final class ClusterDocumentsTest {
                         0,
                         Optional.of(offSite),
                         "",
-                        List.of(), List.of());
+                        List.of(),
+                        List.of());
         cluster.server("s1").backups =
                 new Backups(true, false, Optional.empty(), Optional.of(archive));
 
@@ -486,6 +487,40 @@ final class ClusterDocumentsTest {
         assertTrue(
                 notes.contains("warning: the off-site upload of s1 is failing: AccessDenied"),
                 notes::toString);
+    }
+
+    private List<String> notesWithRecoveryKey(String server, String id) {
+        var archive =
+                new ArchiveStatus(
+                        "",
+                        "",
+                        Optional.empty(),
+                        0,
+                        Optional.empty(),
+                        Optional.empty(),
+                        "",
+                        0,
+                        Optional.empty(),
+                        id,
+                        List.of(),
+                        List.of());
+        cluster.server(server).backups =
+                new Backups(true, false, Optional.empty(), Optional.of(archive));
+        return Availability.of(document()).notes();
+    }
+
+    @Test
+    void differentRecoveryKeysAreAWarningButAnUnknownOneIsNot() {
+        List<String> quiet = notesWithRecoveryKey("s1", "aa");
+        assertEquals(quiet, notesWithRecoveryKey("s2", "aa"));
+        assertEquals(quiet, notesWithRecoveryKey("s3", ""));
+
+        String notes = notesWithRecoveryKey("s2", "bb").toString();
+
+        assertTrue(
+                notes.contains(
+                        "warning: the servers have different recovery keys (s1: aa, s2: bb)"),
+                notes);
     }
 
     @Test
