@@ -51,6 +51,7 @@ final class SystemdMachines implements AutoCloseable {
                                 "sh",
                                 "-ec",
                                 """
+                                ip link set lo up
                                 ip link add lan up type bridge
                                 ip address add $0/24 dev lan
                                 echo connected
