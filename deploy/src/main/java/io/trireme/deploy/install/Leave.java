@@ -83,7 +83,7 @@ public final class Leave {
                 options.dryRun()
                         ? "Nothing was changed (--dry-run)."
                         : options.force()
-                                ? "The cluster's state was removed from this machine."
+                                ? "This machine is ready for `trireme join` or `trireme init`."
                                 : "This machine has left the cluster.");
         return steps.stream().map(Step::description).toList();
     }
@@ -192,7 +192,7 @@ public final class Leave {
         server.ifPresent(
                 config ->
                         machine.report(
-                                "The cluster keeps this member. Unless the cluster was recovered, or another machine has its name, run on another server: trireme store member remove "
+                                "If `trireme status` on another server still lists this machine, run there: trireme store member remove "
                                         + config.name()));
         machine.findAgent()
                 .ifPresent(

@@ -98,7 +98,7 @@ public final class Recover {
         survivors.requireNoQuorum();
         LogEnd own = endOf(SurvivingMember.peek(old.dataDir()));
         survivors.requireNoneAheadOf(own);
-        describe(survivors, own, store);
+        describe(survivors, own);
         return new Plan(text, store, survivors.others(), false);
     }
 
@@ -147,7 +147,7 @@ public final class Recover {
         return ip.isPresent() ? Optional.of(MachineAddress.subnet(ip.get())) : Optional.empty();
     }
 
-    private void describe(Survivors survivors, LogEnd own, StoreReplacement store) {
+    private void describe(Survivors survivors, LogEnd own) {
         progress.accept("Cluster " + old.clusterId() + " has no quorum:");
         progress.accept("  %s (this server): its log ends with %s".formatted(old.name(), own));
         for (String other : survivors.others()) {
@@ -163,16 +163,16 @@ public final class Recover {
                 """
 
                 The recovery makes %s the only server%s. It keeps its keys and its pods.
-                The old data stays in %s.
+                The old data stays in a subdirectory of %s.
 
                 Writes that this server did not receive are lost, even acknowledged ones.%s
                 If another server's disk has survived, run `trireme recover --dry-run` there too, and recover
-                on one server only: the one with the highest term and, of those, the highest entry.
+                on one server only: the one whose log ends in the highest term and, of those, with the highest entry.
                 Make sure that the other servers are off, and not only cut off from this one."""
                         .formatted(
                                 old.name(),
                                 options.address().map(", at "::concat).orElse(""),
-                                store.kept(),
+                                old.dataDir(),
                                 survivors
                                         .lastQuorum()
                                         .map(
@@ -248,8 +248,8 @@ public final class Recover {
             DurableFile.write(file, plan.configuration().text().getBytes(UTF_8), true);
             updateKubeconfig(plan.store().recovered());
             progress.accept(
-                    "Recovered %d keys, up to revision %s."
-                            .formatted(copied.keys(), copied.revision()));
+                    "Recovered the store up to revision %s. The old data stays in %s."
+                            .formatted(copied.revision(), plan.store().kept()));
         }
     }
 

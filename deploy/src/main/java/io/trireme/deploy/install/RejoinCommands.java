@@ -53,7 +53,7 @@ public record RejoinCommands(
     public String describe() {
         var text =
                 new StringBuilder(
-                        "\nThe cluster works again. It survives no failure until it has three servers.\n");
+                        "\nThe cluster works again. It survives no failure until it has three servers.\nTo each command below, add the options of that machine's first join, such as --no-agent or --agent-arg.\n");
         formerServers.forEach(
                 (name, command) ->
                         text.append(
@@ -68,7 +68,7 @@ public record RejoinCommands(
                 Workers return by themselves. If this server's address has changed, run this on each:
                     %s
 
-                Add the options of each machine's first join. The tokens expire in %d hours.
+                The tokens expire in %d hours.
                 For a machine that will not return, run: kubectl delete node NAME"""
                         .formatted(server, worker, LIFETIME.toHours());
     }

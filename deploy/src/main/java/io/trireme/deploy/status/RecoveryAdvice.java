@@ -104,6 +104,7 @@ public final class RecoveryAdvice {
                     trireme store member remove %1$s    # if `trireme status` lists it there
                     trireme token create --server --node %1$s
                 Then run `trireme leave --force` here, which sets its data aside, and the printed join command.
+                If you have its join command from `trireme recover`, you need nothing on %2$s.
                 """
                 .formatted(self, leader);
     }

@@ -44,7 +44,7 @@ public final class StateComparison {
     private volatile Supplier<Set<String>> voters;
 
     /**
-     * @param onCompared is told whether a peer differs from a majority that includes this member
+     * @param onCompared receives whether a peer differs from a majority that includes this member
      */
     public StateComparison(
             StoreConfig config, DataFolder folder, BiConsumer<String, Boolean> onCompared) {
