@@ -25,6 +25,11 @@
     <module>node</module>
     <module>metrics-server</module>
     <module>chaos</module>
+    <module>server-config</module>
+    <module>data-protection</module>
+    <module>operations</module>
+    <module>server</module>
+    <module>machine</module>
     <module>deploy</module>
     <module>chaos-tests</module>
     <module>benchmarks</module>
@@ -72,6 +77,15 @@
       <dependency><groupId>io.trireme</groupId><artifactId>control-loops</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.trireme</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.trireme</groupId><artifactId>chaos</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.trireme</groupId><artifactId>server-config</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.trireme</groupId><artifactId>server-config</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.trireme</groupId><artifactId>data-protection</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.trireme</groupId><artifactId>data-protection</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.trireme</groupId><artifactId>operations</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.trireme</groupId><artifactId>operations</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.trireme</groupId><artifactId>server</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.trireme</groupId><artifactId>machine</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.trireme</groupId><artifactId>machine</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.trireme</groupId><artifactId>deploy</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.trireme</groupId><artifactId>chaos-tests</artifactId><version>${project.version}</version></dependency>
 

@@ -60,7 +60,7 @@ need_from_conda_forge() {
 }
 
 lint() {
-  (cd deploy && npm ci --ignore-scripts --no-audit --no-fund && npm test)
+  (cd server && npm ci --ignore-scripts --no-audit --no-fund && npm test)
   find trireme .ci build deploy/packaging ./*/src -type f \
     \( -name '*.sh' -o ! -path '*/src/*' -perm -u+x \) -exec shellcheck -x {} +
 }

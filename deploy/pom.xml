@@ -9,7 +9,7 @@
     <version>0.3.0</version>
   </parent>
   <artifactId>deploy</artifactId>
-  <description>The trireme command, wiring of all roles, PKI, deployment files</description>
+  <description>The trireme command, the embedded control plane, packages and units</description>
   <properties>
     <it.forks>2</it.forks>
     <!-- Its unit tests generate many RSA keys, which is several times slower without that compiler. -->
@@ -18,16 +18,10 @@
     <dist>${project.build.directory}/dist</dist>
   </properties>
   <dependencies>
-    <dependency><groupId>io.trireme</groupId><artifactId>raft-store</artifactId></dependency>
-    <dependency><groupId>io.trireme</groupId><artifactId>apiserver</artifactId></dependency>
-    <dependency><groupId>io.trireme</groupId><artifactId>control-loops</artifactId></dependency>
-    <dependency><groupId>io.trireme</groupId><artifactId>node</artifactId></dependency>
-    <dependency><groupId>io.trireme</groupId><artifactId>metrics-server</artifactId></dependency>
+    <dependency><groupId>io.trireme</groupId><artifactId>server</artifactId></dependency>
+    <dependency><groupId>io.trireme</groupId><artifactId>machine</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>chaos</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId></dependency>
-    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId></dependency>
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId></dependency>
@@ -35,6 +29,10 @@
     <!-- For ControlPlaneExtension. Its users bring JUnit, which must stay out of the distribution. -->
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>serving</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.trireme</groupId><artifactId>server-config</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.trireme</groupId><artifactId>data-protection</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.trireme</groupId><artifactId>operations</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.trireme</groupId><artifactId>machine</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <!-- What replays recordings of a real Kubernetes; here with controllers. -->
     <dependency><groupId>io.trireme</groupId><artifactId>apiserver</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>api-machinery</artifactId><type>test-jar</type><scope>test</scope></dependency>

@@ -5,7 +5,7 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.EncryptionSettings;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.EncryptionKey;
-import io.trireme.deploy.settings.ConfiguredFiles;
+import io.trireme.deploy.settings.stored.ConfiguredFiles;
 
 import picocli.CommandLine.Option;
 

@@ -1,0 +1,140 @@
+package io.trireme.deploy.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.trireme.api.text.Sha256;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.pki.CaFiles;
+import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.deploy.pki.RecoveryKeys;
+import io.trireme.deploy.pki.SharedSecrets;
+import io.trireme.deploy.settings.stored.ConfiguredFiles;
+
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The part of a restore point that is not in the store. Its file is one header line, followed by
+ * this record as JSON, sealed with the {@link RecoveryKey}. Fields may only be added.
+ *
+ * @param files the {@link SharedSecrets} that the server had
+ * @param settings the cluster-wide keys of its configuration, as {@code --key=value} takes them
+ * @param configuredFiles empty in a file of 0.3.0 or earlier
+ * @param names the names that were added to the API certificate
+ * @param retiredKeys the ids of the server's retired recovery keys
+ */
+record SealedSecrets(
+        String clusterId,
+        SortedMap<String, String> files,
+        SortedMap<String, String> settings,
+        Optional<ConfiguredFiles> configuredFiles,
+        List<String> names,
+        List<String> retiredKeys) {
+    private static final byte[] HEADER = "trireme-backup-secrets 1\n".getBytes(UTF_8);
+    private static final int FILE_BYTES_MAX = 32 << 20;
+
+    SealedSecrets {
+        names = names == null ? List.of() : List.copyOf(names);
+        retiredKeys = retiredKeys == null ? List.of() : List.copyOf(retiredKeys);
+    }
+
+    static SealedSecrets of(ServerConfig config) throws IOException {
+        return new SealedSecrets(
+                config.clusterId(),
+                new CaFiles(config.pkiDir()).readWithStaged(config.name()).files(),
+                config.backups().clusterSettings(),
+                Optional.of(ConfiguredFiles.read(config)),
+                ClusterPki.addedNames(config),
+                RecoveryKeys.retiredIds(config.pkiDir()));
+    }
+
+    /** The metadata of the files that {@link #of} reads. */
+    static String stamp(ServerConfig config) {
+        Path pkiDir = config.pkiDir();
+        return Stream.of(
+                        SharedSecrets.NAMES.stream().map(pkiDir::resolve).toList(),
+                        List.of(
+                                new CaFiles(pkiDir).stagedFile(config.name()),
+                                config.apiCertificate()),
+                        ConfiguredFiles.paths(config))
+                .flatMap(List::stream)
+                .map(SealedSecrets::stamp)
+                .collect(Collectors.joining(","));
+    }
+
+    private static String stamp(Path file) {
+        try {
+            var found = Files.readAttributes(file, BasicFileAttributes.class);
+            return found.fileKey() + " " + found.size() + " " + found.lastModifiedTime();
+        } catch (IOException _) {
+            return "unreadable";
+        }
+    }
+
+    /** The key inside is the one that seals, so an old key never opens its successor. */
+    Optional<RecoveryKey> findRecoveryKey() {
+        return Optional.ofNullable(files.get(RecoveryKey.FILE_NAME))
+                .map(text -> RecoveryKey.parse(text, RecoveryKey.FILE_NAME));
+    }
+
+    /** Writes a new file, and reads it back. */
+    Path write(Path target) throws IOException {
+        RecoveryKey key = findRecoveryKey().orElseThrow();
+        try (var file = NewFile.begin(target)) {
+            file.write(
+                    out -> {
+                        out.write(HEADER);
+                        out.write(key.seal(HEADER, JsonMapper.shared().writeValueAsBytes(this)));
+                    });
+            if (!read(file.part(), RecoveryKeys.of(key)).equals(this)) {
+                throw new IOException(file.part() + " does not hold what was written");
+            }
+            return file.keep();
+        }
+    }
+
+    static SealedSecrets read(Path file, RecoveryKeys keys) throws IOException {
+        if (!Files.isRegularFile(file)) {
+            throw new ConfigException(file + " is missing; copy it together with the backup");
+        }
+        try (var in = Files.newInputStream(file)) {
+            if (!Arrays.equals(in.readNBytes(HEADER.length), HEADER)) {
+                throw new ConfigException(
+                        file + " is not a backup's secrets in a format that this version reads");
+            }
+            Optional<byte[]> json = keys.unseal(HEADER, in.readNBytes(FILE_BYTES_MAX));
+            if (json.isEmpty()) {
+                throw new ConfigException(
+                        "%s was sealed with another recovery key, or is damaged; tried %s. Repeat --recovery-key for each key that the cluster has had"
+                                .formatted(file, String.join(", ", keys.ids())));
+            }
+            return JsonMapper.shared().readValue(json.get(), SealedSecrets.class);
+        }
+    }
+
+    String digest() {
+        return Sha256.hex(JsonMapper.shared().writeValueAsBytes(this));
+    }
+
+    SharedSecrets shared() {
+        return new SharedSecrets(files);
+    }
+
+    /** Names only, so that no key reaches a log. */
+    @Override
+    public String toString() {
+        return "SealedSecrets" + files.keySet();
+    }
+}

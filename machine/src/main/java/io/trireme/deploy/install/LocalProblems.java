@@ -1,0 +1,121 @@
+package io.trireme.deploy.install;
+
+import io.trireme.api.names.IpAddress;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.pki.AdminKubeconfig;
+import io.trireme.deploy.pki.CertificateAuthority;
+import io.trireme.deploy.pki.CertificateRenewal;
+import io.trireme.deploy.pki.Issued;
+import io.trireme.deploy.recovery.Founding;
+import io.trireme.deploy.recovery.StoreReplacement;
+import io.trireme.deploy.status.ClusterStatus;
+import io.trireme.store.ratis.files.DataFolder;
+import io.trireme.store.ratis.files.DataFolderException;
+import io.trireme.store.ratis.files.Enrollment;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The problems that a server's own machine shows, also while the server does not respond. */
+public record LocalProblems(ServerConfig server) {
+    /** The reasons why the server cannot work on this machine, each with its remedy. */
+    public List<String> obstacles(ClusterStatus status) throws IOException {
+        if (new StoreReplacement(server).isUnfinished()) {
+            return List.of(
+                    "the recovery of %s was interrupted; run `sudo trireme recover` again, with the same options"
+                            .formatted(server.name()));
+        }
+        var obstacles = new ArrayList<String>();
+        if (server.dataDir().equals(MachineFiles.SYSTEM.store())) {
+            MachineFiles.SYSTEM.findLinkProblem().ifPresent(obstacles::add);
+        }
+        if (!receivesData(status) && lacksStore() && new Founding(server).hasHappened()) {
+            obstacles.add(
+                    "%s has run before, but %s has no store; mount its disk, and restart the server (`sudo systemctl restart trireme-server`). If the disk is lost for good, `sudo trireme recover --dry-run` names the next step"
+                            .formatted(server.name(), server.dataDir()));
+        }
+        // Without the directory, this may be the configuration of another machine.
+        if (Files.exists(server.dataDir())) {
+            String allMoved =
+                    status.hasQuorum() || status.servers().size() == 1
+                            ? ""
+                            : ". If the other servers have moved too, or are lost, run `sudo trireme recover --address NEW_ADDRESS` on one server instead";
+            findLostAddress().ifPresent(problem -> obstacles.add(problem + allMoved));
+        }
+        return obstacles;
+    }
+
+    /** A running server without data gets it from the leader, when it joins or repairs itself. */
+    private boolean receivesData(ClusterStatus status) {
+        return status.hasQuorum()
+                && status.servers().stream()
+                        .anyMatch(
+                                one -> one.name().equals(server.name()) && one.raft().isPresent());
+    }
+
+    /** A server with peers claims an empty directory while it waits for them. */
+    boolean lacksStore() {
+        Path data = server.dataDir();
+        try {
+            return Files.notExists(data)
+                    || (Files.isReadable(data) && !MachineFiles.hasContent(data))
+                    || Enrollment.isUnused(DataFolder.existing(data));
+        } catch (IOException | DataFolderException _) {
+            // The directory is damaged, which the server reports, or closed to this user.
+            return false;
+        }
+    }
+
+    /** The other problems, each with its remedy. */
+    public List<String> warnings(Instant now) {
+        try {
+            return findInvalidCertificate(now).stream().toList();
+        } catch (IOException | ConfigException e) {
+            return List.of("cannot check this machine's files: " + e.getMessage());
+        }
+    }
+
+    public Optional<String> findLostAddress() throws IOException {
+        String host = server.raftBind().host();
+        if (IpAddress.findStrict(host).filter(IpAddress::isGlobalUnicast).isEmpty()
+                || NetworkInterface.getByInetAddress(InetAddress.ofLiteral(host)) != null) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "%s is configured for %s, which is not an address of this machine; if the address has changed, run `sudo trireme set-address NEW_ADDRESS`"
+                        .formatted(server.name(), host));
+    }
+
+    /** The first one only, since one remedy renews all. */
+    public Optional<String> findInvalidCertificate(Instant now) throws IOException {
+        var certificates = new ArrayList<Issued>();
+        for (var renewal : CertificateRenewal.of(server)) {
+            certificates.add(Issued.read(renewal.files().certificate()));
+        }
+        Optional<AdminKubeconfig> kubeconfig = AdminKubeconfig.find(server);
+        Optional<Issued> copy =
+                kubeconfig.isPresent() ? kubeconfig.get().findCertificate() : Optional.empty();
+        copy.ifPresent(certificates::add);
+        String remedy = "run `sudo trireme certificates renew`";
+        for (Issued certificate : certificates) {
+            Optional<String> reason = certificate.findInvalidity(now);
+            if (reason.isPresent()) {
+                return Optional.of(
+                        "%s %s; correct the clock, or %s"
+                                .formatted(certificate.file(), reason.get(), remedy));
+            }
+        }
+        // The servers report their own certificates that expire soon.
+        return copy.filter(
+                        one -> one.expires().isBefore(now.plus(CertificateAuthority.RENEWAL_LEAD)))
+                .map(one -> "%s expires at %s; %s".formatted(one.file(), one.expires(), remedy));
+    }
+}

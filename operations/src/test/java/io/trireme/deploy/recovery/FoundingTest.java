@@ -1,0 +1,83 @@
+package io.trireme.deploy.recovery;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.codahale.metrics.MetricRegistry;
+
+import io.trireme.deploy.backup.BackupDirectory;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ServerConfig;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+final class FoundingTest {
+    @TempDir private Path root;
+
+    private Founding founding(String... overrides) throws IOException {
+        String yaml =
+                """
+                name: s
+                cluster-id: first
+                data-dir: %1$s/store
+                pki-dir: %1$s
+                members: {s: "127.0.0.1:2380"}
+                api-bind: 127.0.0.1:6443
+                """
+                        .formatted(root);
+        Path file = Files.writeString(root.resolve("server.yaml"), yaml);
+        return new Founding(ServerConfig.load(file, List.of(overrides)));
+    }
+
+    @Test
+    void onlyServerWithoutItsDiskCreatesNothingAndNamesTheMountAndTheRestore() throws IOException {
+        assertFalse(founding().hasHappened());
+        founding().record();
+
+        String message =
+                assertThrows(
+                                ConfigException.class,
+                                () -> founding().openStore(new MetricRegistry()))
+                        .getMessage();
+
+        assertTrue(message.startsWith(root.resolve("store") + " has no store"), message);
+        assertTrue(message.contains("mount it") && message.contains("init --restore"), message);
+        assertFalse(Files.exists(root.resolve("store")));
+    }
+
+    @Test
+    void newClusterIdIsFoundedOnceToo() throws IOException {
+        founding().record();
+        Founding second = founding("--cluster-id=second");
+        assertFalse(second.hasHappened());
+
+        second.record();
+
+        assertTrue(second.hasHappened());
+    }
+
+    @Test
+    void archiveOfAnOlderReleaseShowsThatItsClusterExists() throws IOException {
+        Path archive = Files.createDirectories(new BackupDirectory(founding().config()).archive());
+        assertFalse(founding().hasHappened());
+
+        Files.createFile(archive.resolve("segment"));
+
+        assertTrue(founding().hasHappened());
+        assertFalse(founding("--cluster-id=second").hasHappened());
+    }
+
+    @Test
+    void damagedRecordIsNoErrorAndStillCounts() throws IOException {
+        Files.write(root.resolve("s-founded"), new byte[] {(byte) 0xff});
+
+        assertTrue(founding().hasHappened());
+    }
+}

@@ -1,0 +1,25 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.trireme</groupId>
+    <artifactId>trireme</artifactId>
+    <version>0.3.0</version>
+  </parent>
+  <artifactId>server</artifactId>
+  <description>One server, wired by hand, and the console</description>
+  <properties>
+    <!-- Its unit tests generate many RSA keys, which is several times slower without that compiler. -->
+    <test.jit.level>4</test.jit.level>
+  </properties>
+  <dependencies>
+    <dependency><groupId>io.trireme</groupId><artifactId>operations</artifactId></dependency>
+    <dependency><groupId>io.trireme</groupId><artifactId>metrics-server</artifactId></dependency>
+    <dependency><groupId>io.trireme</groupId><artifactId>server-config</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.trireme</groupId><artifactId>serving</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.trireme</groupId><artifactId>apiserver</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.trireme</groupId><artifactId>api-machinery</artifactId><type>test-jar</type><scope>test</scope></dependency>
+  </dependencies>
+</project>

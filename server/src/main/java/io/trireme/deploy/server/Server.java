@@ -1,0 +1,485 @@
+package io.trireme.deploy.server;
+
+import io.trireme.api.TriremeRelease;
+import io.trireme.api.kinds.catalog.BuiltInKinds;
+import io.trireme.api.schema.SchemaCatalog;
+import io.trireme.apiserver.ApiHandler;
+import io.trireme.apiserver.Readiness;
+import io.trireme.apiserver.User;
+import io.trireme.apiserver.http.HttpServerConfig;
+import io.trireme.apiserver.metrics.MetricSource;
+import io.trireme.apiserver.metrics.SummingRegistry;
+import io.trireme.apiserver.registry.RegistryConfig;
+import io.trireme.apiserver.registry.ResourceApi;
+import io.trireme.apiserver.registry.admission.DefaultTolerations;
+import io.trireme.apiserver.registry.connect.KubeletClient;
+import io.trireme.apiserver.server.ApiServer;
+import io.trireme.apiserver.server.ApiServerConfig;
+import io.trireme.apiserver.server.ApiServerParts;
+import io.trireme.apiserver.tokens.TokenIssuer;
+import io.trireme.client.ApiClient;
+import io.trireme.controllers.ClusterKeys;
+import io.trireme.controllers.ControllerManagerConfig;
+import io.trireme.deploy.address.Membership;
+import io.trireme.deploy.archive.Archive;
+import io.trireme.deploy.archive.ArchiveRoutes;
+import io.trireme.deploy.backup.ScheduledBackups;
+import io.trireme.deploy.certificates.CertificateRotation;
+import io.trireme.deploy.certificates.LoadedKeys;
+import io.trireme.deploy.config.AdvertisedAddress;
+import io.trireme.deploy.config.ConfigSource;
+import io.trireme.deploy.config.DefaultRoute;
+import io.trireme.deploy.config.EtcdDoor;
+import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.console.ConsolePage;
+import io.trireme.deploy.encryption.Encryption;
+import io.trireme.deploy.encryption.SecretsRoutes;
+import io.trireme.deploy.history.HistoryRoutes;
+import io.trireme.deploy.images.ImageSourcesRoute;
+import io.trireme.deploy.join.ClusterInfoAddress;
+import io.trireme.deploy.join.JoinRoutes;
+import io.trireme.deploy.loopback.LoopbackTransport;
+import io.trireme.deploy.monitoring.MonitoringRoutes;
+import io.trireme.deploy.monitoring.ResourceMetrics;
+import io.trireme.deploy.operations.RunnerStarter;
+import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.deploy.recovery.Founding;
+import io.trireme.deploy.roles.Roles;
+import io.trireme.deploy.roles.Succession;
+import io.trireme.deploy.scheduling.BuiltInScheduler;
+import io.trireme.deploy.scheduling.ExplainRoute;
+import io.trireme.deploy.scheduling.NodeLossExplainer;
+import io.trireme.deploy.scheduling.NodeLossSurvey;
+import io.trireme.deploy.settings.SettingsAdoptedException;
+import io.trireme.deploy.status.ClusterMonitor;
+import io.trireme.deploy.status.ClusterRoutes;
+import io.trireme.deploy.status.ElectedLeases;
+import io.trireme.deploy.status.EtcdCallMetrics;
+import io.trireme.deploy.status.EtcdMetrics;
+import io.trireme.deploy.status.OwnHealth;
+import io.trireme.deploy.status.OwnReport;
+import io.trireme.deploy.status.StatusRoutes;
+import io.trireme.deploy.status.StoreReadiness;
+import io.trireme.deploy.status.VersionMetrics;
+import io.trireme.deploy.timeline.NodePositions;
+import io.trireme.deploy.timeline.Timeline;
+import io.trireme.deploy.timeline.TimelineRoute;
+import io.trireme.deploy.upgrade.Upgrades;
+import io.trireme.deploy.virtualip.ApiVirtualIp;
+import io.trireme.deploy.virtualip.PoolRoute;
+import io.trireme.store.ClusterVersion;
+import io.trireme.store.StoreStatus;
+import io.trireme.store.etcd.EtcdConfig;
+import io.trireme.store.etcd.EtcdLimits;
+import io.trireme.store.etcd.EtcdServer;
+import io.trireme.store.etcd.EtcdTls;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * One server: store, API server, controller manager and scheduler. {@link #open} starts them in
+ * this order, and returns without waiting for a quorum. {@link #close} stops them in reverse order,
+ * so that the Leases are released while the store is still open.
+ */
+public final class Server implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(Server.class);
+
+    private final OpenParts parts = new OpenParts();
+    private CompletableFuture<Throwable> fault = new CompletableFuture<>();
+    private final CompletableFuture<Void> firstReady = new CompletableFuture<>();
+
+    private final RunnerStarter runners;
+
+    private Server(RunnerStarter runners) {
+        this.runners = runners;
+    }
+
+    /** Starts a server. If a component fails to start, those before it are closed. */
+    public static Server open(ServerConfig config, InstantSource clock, RandomGenerator random)
+            throws IOException {
+        return open(config, Optional.empty(), clock, random, RunnerStarter.EMBEDDED);
+    }
+
+    /**
+     * Starts a server that follows the cluster settings, and that operations can restart.
+     *
+     * @throws SettingsAdoptedException also as a {@link #fault}: load and open it again
+     */
+    public static Server open(
+            ConfigSource.Loaded loaded,
+            InstantSource clock,
+            RandomGenerator random,
+            RunnerStarter runners)
+            throws IOException {
+        return open(loaded.config(), Optional.of(loaded), clock, random, runners);
+    }
+
+    private static Server open(
+            ServerConfig config,
+            Optional<ConfigSource.Loaded> loaded,
+            InstantSource clock,
+            RandomGenerator random,
+            RunnerStarter runners)
+            throws IOException {
+        var server = new Server(runners);
+        try {
+            server.start(config, loaded, clock, random);
+            return server;
+        } catch (RuntimeException | IOException e) {
+            server.close();
+            throw e;
+        }
+    }
+
+    private void start(
+            ServerConfig config,
+            Optional<ConfigSource.Loaded> loaded,
+            InstantSource clock,
+            RandomGenerator random)
+            throws IOException {
+        // First, since it may find the configuration wrong.
+        var issuer = TokenSigning.of(config);
+
+        var certificates = CertificateRotation.open(config, clock);
+        certificates.keys().follow(issuer.keys());
+        var registryConfig = registryConfig(config, certificates).withTokens(issuer);
+        var controllerConfig = controllerConfig(config, issuer, certificates.keys());
+        var scheduler = BuiltInScheduler.of(config.scheduler());
+        var metrics = new SummingRegistry();
+        var definitions = BuiltInKinds.definitions();
+        var schemas = SchemaCatalog.builtIn();
+
+        var founding = new Founding(config);
+        var store = parts.add(founding.openStore(metrics));
+        Path home = Path.of(System.getProperty("trireme.home", "."));
+        store.reportTrialWhile(() -> Upgrades.isServerOnTrial(home));
+        fault = store.fault();
+        var settings = parts.add(SettingsWiring.open(loaded, store, clock));
+        // Until the operations can say whether an upgrade is in progress.
+        store.holdVersionWhile(() -> store.clusterVersion().isAtLeast(ClusterVersion.OPERATIONS));
+        var encryption = parts.add(new Encryption(config, store));
+        var _ = encryption.fault().thenAccept(fault::complete);
+        encryption.start();
+        certificates.onChange(config.raftCertificate(), store::reloadTls);
+        var health = new OwnHealth(store::health, store.members());
+        var sources =
+                new ArrayList<MetricSource>(
+                        List.of(
+                                new EtcdMetrics(store),
+                                new VersionMetrics(store),
+                                health,
+                                certificates.metrics()));
+        scheduler.metrics().ifPresent(sources::add);
+        var backups = parts.add(ScheduledBackups.start(config, store, clock));
+        sources.add(backups);
+        var archive = parts.add(Archive.start(config, store, encryption, clock));
+        sources.add(archive.metrics());
+        config.etcd()
+                .map(door -> parts.add(EtcdServer.open(etcdConfig(config, door), store)))
+                .ifPresent(
+                        etcd -> {
+                            sources.add(new EtcdCallMetrics(etcd.metrics()));
+                            certificates.onChange(config.etcdCertificate(), etcd::reloadTls);
+                        });
+
+        var resources =
+                parts.add(
+                        ResourceApi.open(
+                                registryConfig,
+                                encryption.store(),
+                                definitions,
+                                schemas,
+                                clock,
+                                random,
+                                metrics));
+        var _ =
+                resources
+                        .fault()
+                        .thenAccept(cause -> roleStopped("the watch cache stopped", cause));
+        List<Readiness> ready =
+                List.of(new StoreReadiness(store, store::health), resources.readiness());
+        BooleanSupplier leadsLog = () -> store.status().role() == StoreStatus.Role.LEADER;
+        var kubelets =
+                new KubeletClient(
+                        registryConfig.others().kubelets(), registryConfig.others().upstream());
+        var metricsServer = parts.add(ResourceMetrics.create(config, resources, kubelets, clock));
+        sources.add(metricsServer.metrics());
+        var monitoring =
+                new MonitoringRoutes(
+                        config.apiAdvertise(), store.members(), resources.reader(), kubelets);
+        var report =
+                new OwnReport(
+                        config,
+                        TriremeRelease.VERSION,
+                        store,
+                        certificates,
+                        backups,
+                        archive::status,
+                        health);
+        var monitor =
+                parts.add(
+                        new ClusterMonitor(
+                                new ClusterMonitor.Parts(
+                                        store,
+                                        report,
+                                        resources.reader(),
+                                        monitoring::findApi,
+                                        clock,
+                                        random)));
+        var status =
+                new ClusterRoutes(monitor)
+                        .before(
+                                new StatusRoutes(
+                                        config.name(),
+                                        store,
+                                        monitor,
+                                        ready,
+                                        encryption::plaintextReason));
+        var losses = new NodeLossExplainer(scheduler, resources.reader(), monitor::quorumWithout);
+        monitor.checkNodeLossWith(parts.add(new NodeLossSurvey(losses, resources.reader())));
+        var system = new CompletableFuture<ApiClient>();
+        var admin = new CompletableFuture<ApiClient>();
+        var joins =
+                new JoinRoutes(config, store.members(), resources.reader(), system::join, clock);
+        var history =
+                new HistoryRoutes(
+                        archive.history(),
+                        resources.catalog(),
+                        resources.reader(),
+                        resources.authorizer());
+        var operations =
+                new OperationWiring(
+                        new OperationWiring.Parts(
+                                config,
+                                store,
+                                encryption,
+                                resources,
+                                monitor,
+                                certificates,
+                                backups,
+                                archive::sealKeys,
+                                admin::join,
+                                clock),
+                        runners,
+                        settings);
+        ApiHandler routes =
+                new ExplainRoute(
+                        scheduler, losses, resources.reader(), resources.authorizer(), status);
+        routes = new ArchiveRoutes(archive).before(routes);
+        routes = new SecretsRoutes(encryption, archive::sealKeys).before(routes);
+        routes = new ImageSourcesRoute(resources.reader()).before(routes);
+        routes = history.before(routes);
+        routes = new PoolRoute(config).before(routes);
+        var timeline = new Timeline(store, config.clusterId());
+        routes = new TimelineRoute(timeline).before(routes);
+        routes = monitoring.before(routes);
+        routes = joins.before(routes);
+        routes = operations.before(routes);
+        routes = new AdministratorRoutes(resources.authorizer()).before(routes);
+        var positions = new NodePositions(timeline);
+        monitor.extendDocuments(positions::addWarnings);
+        // Before the API server, so that it closes after the clients have been sent away.
+        var virtualIp = parts.add(ApiVirtualIp.open(config, random, metrics));
+        var api =
+                parts.add(
+                        ApiServer.open(
+                                apiServerConfig(config),
+                                new ApiServerParts(
+                                        resources.catalog(),
+                                        resources,
+                                        metricsServer.aggregation(),
+                                        resources.reader(),
+                                        resources.authorizer(),
+                                        OpenApi.of(resources.catalog(), schemas),
+                                        resources.tokens(),
+                                        List.of(StoreReadiness.liveness(store)),
+                                        ready,
+                                        leadsLog,
+                                        new TreeMap<>(Map.of("trireme", routes)),
+                                        metrics,
+                                        sources,
+                                        clock,
+                                        random),
+                                operations.rotation().beforeFiles(new ConsolePage()::find),
+                                positions::check));
+        api.observeCertificates(operations.rotation()::sawCertificate);
+        system.complete(client(api, "system:serviceaccount:kube-system:node-controller"));
+        admin.complete(new ApiClient(new LoopbackTransport(api.handler(), OperationWiring.USER)));
+        log.atInfo()
+                .addKeyValue("server", config.name())
+                .addKeyValue("api", config.apiBind())
+                .addKeyValue("raft", config.raftBind())
+                .log("API server started");
+
+        api.followHealth(store::health);
+        certificates.onChange(config.apiCertificate(), api::reloadTls);
+        parts.add(certificates).start();
+        settings.start(api, archive, fault);
+        monitor.start(api::failingChecks);
+        virtualIp.holdWhile(api::ready, () -> store.health().shouldYield());
+
+        var clusterInfo =
+                new ClusterInfoAddress(config, resources.reader(), admin.join(), monitoring::apis);
+        var leases = new ElectedLeases(resources.reader());
+        parts.add(
+                new Succession(
+                        config.name(),
+                        () -> leadsLog.getAsBoolean() && store.members().all().size() > 1,
+                        () -> leases.ofComponents(config.scheduler().enabled())));
+        var roles =
+                new Roles.Parts(
+                        config,
+                        controllerConfig,
+                        store.members(),
+                        store::ping,
+                        store::health,
+                        user -> client(api, user));
+        parts.add(
+                LateStart.when(
+                        StartupReadiness.logged(api::failingChecks),
+                        List.of(
+                                () -> {
+                                    founding.record();
+                                    firstReady.complete(null);
+                                    Membership.recordOwnAddress(config, store.members());
+                                    return resources.advertise();
+                                },
+                                () ->
+                                        UnhealthyEndpoints.start(
+                                                store::health,
+                                                leadsLog,
+                                                resources::excludeEndpoints),
+                                () -> ResourceMetrics.start(metricsServer, api, store),
+                                timeline::startRecordingAncestors,
+                                () -> operations.start(leadsLog),
+                                () -> operations.startAddons(leadsLog),
+                                () -> clusterInfo.start(leadsLog),
+                                // Last, so that it is the first to stop: others wait for its
+                                // leases.
+                                () ->
+                                        health.track(
+                                                Roles.open(
+                                                        roles, scheduler, clock, random, metrics))),
+                        cause ->
+                                roleStopped(
+                                        "controller manager and scheduler failed to start",
+                                        cause)));
+    }
+
+    /** A server whose components have failed must not appear healthy or keep their Leases. */
+    private void roleStopped(String what, Throwable cause) {
+        fault.complete(new ComponentStoppedException(what, cause));
+    }
+
+    /** The controller manager's configuration, except for its leader election. */
+    private static ControllerManagerConfig controllerConfig(
+            ServerConfig config, TokenIssuer issuer, LoadedKeys keys) {
+        return config.controllers()
+                .applyTo(ControllerManagerConfig.of(config.name(), keys.bundle().pem()))
+                .withNetwork(config.network())
+                .withKeys(
+                        new ClusterKeys(
+                                keys.findSigner(),
+                                Optional.of(TokenSigning.forSecrets(issuer)),
+                                Optional.of(() -> keys.bundle().pem())));
+    }
+
+    private static ApiClient client(ApiServer api, String user) {
+        return new ApiClient(
+                new LoopbackTransport(api.handler(), User.of(user, User.AUTHENTICATED)));
+    }
+
+    static EtcdConfig etcdConfig(ServerConfig config, EtcdDoor door) {
+        var urls = new TreeMap<String, String>();
+        door.members().forEach((name, address) -> urls.put(name, "https://" + address));
+        return new EtcdConfig(
+                config.clusterId(),
+                door.bind().socketAddress(),
+                urls,
+                new EtcdTls(config.etcdCa(), config.etcdCertificate(), config.etcdKey()),
+                EtcdLimits.DEFAULT
+                        .withRequests(door.limits().requestBytes(), door.limits().operations())
+                        .withProgressInterval(door.limits().progressInterval()));
+    }
+
+    private static RegistryConfig registryConfig(
+            ServerConfig config, CertificateRotation certificates) throws IOException {
+        HostPort advertise = config.apiAdvertise();
+        var family = config.serviceFamily();
+        var address = AdvertisedAddress.of(advertise, family, () -> DefaultRoute.address(family));
+        log.atInfo()
+                .addKeyValue("address", address.orElse("none"))
+                .addKeyValue("advertise", advertise)
+                .log("address of this server in the kubernetes Service");
+        var failover = config.controllers().failover();
+        return RegistryConfig.defaults()
+                .withServiceCidr(config.serviceCidr())
+                .withAdvertised(address, advertise.port())
+                .withIdentity(
+                        new RegistryConfig.Identity(
+                                config.name(), HostName.find(), advertise.toString()))
+                .withAllowPrivileged(config.allowPrivileged())
+                .withAuthorization(AuthorizationFile.read(config.authorizationConfig()))
+                .withFeatures(config.features())
+                .withTolerations(
+                        new DefaultTolerations(
+                                failover.notReadySeconds(), failover.unreachableSeconds()))
+                .withUpstream(
+                        KubeletAccess.upstream(config),
+                        KubeletAccess.kubelets(config, certificates))
+                .withFrontProxy(KubeletAccess.frontProxy(config, certificates));
+    }
+
+    static ApiServerConfig apiServerConfig(ServerConfig config) {
+        var http =
+                new HttpServerConfig(
+                        config.apiBind().socketAddress(),
+                        new HttpServerConfig.TlsFiles(
+                                config.apiCertificate(),
+                                config.apiKey(),
+                                Optional.of(config.clientCa())),
+                        HttpServerConfig.Limits.DEFAULT.toBuilder()
+                                .connectionsMax(config.apiConnectionsMax())
+                                .build());
+        var plain = AuditAndAuthentication.addTo(ApiServerConfig.of(http), config);
+        var known =
+                config.isFrontProxy()
+                        ? plain.withFrontProxy(
+                                new ApiServerConfig.FrontProxy(
+                                        config.frontProxyCa(), ClusterPki.FRONT_PROXY_CLIENT))
+                        : plain;
+        return config.tokenFile().map(known::withTokenFile).orElse(known);
+    }
+
+    /**
+     * Completes only on a fault after which the process must exit. After a {@link
+     * ComponentStoppedException} the data is intact, and a restart helps.
+     */
+    public CompletableFuture<Throwable> fault() {
+        return fault;
+    }
+
+    /** Completes when the server is first ready. */
+    public CompletableFuture<Void> ready() {
+        return firstReady.copy();
+    }
+
+    @Override
+    public void close() {
+        parts.close();
+    }
+}
