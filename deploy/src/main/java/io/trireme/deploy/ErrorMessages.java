@@ -1,5 +1,6 @@
 package io.trireme.deploy;
 
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.node.linux.CommandException;
 
@@ -19,6 +20,7 @@ final class ErrorMessages {
     static String of(Exception exception) {
         return switch (exception) {
             case ConfigException wrong -> wrong.getMessage();
+            case RejectedException rejected -> rejected.getMessage();
             case CommandException failed -> failed.getMessage();
             case AccessDeniedException denied ->
                     denied.getFile()

@@ -1,5 +1,6 @@
 package io.trireme.deploy;
 
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.command.AddonCommand;
 import io.trireme.deploy.command.AgentCommand;
 import io.trireme.deploy.command.ArchiveCommand;
@@ -165,7 +166,10 @@ public final class Trireme implements Runnable {
                                 throw exception;
                             }
                             commandLine.getErr().println("trireme: " + why);
-                            return exception instanceof ConfigException ? EXIT_CONFIG : 1;
+                            return exception instanceof ConfigException
+                                            || exception instanceof RejectedException
+                                    ? EXIT_CONFIG
+                                    : 1;
                         });
     }
 

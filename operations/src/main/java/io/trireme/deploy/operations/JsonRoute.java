@@ -7,6 +7,7 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 
 import tools.jackson.core.JacksonException;
@@ -29,14 +30,14 @@ public final class JsonRoute {
         Object handle() throws IOException, InterruptedException;
     }
 
-    /** A {@link ConfigException} becomes 409, and an {@link IOException} 503. */
+    /** A rejection or a bad value becomes 409, and an {@link IOException} 503. */
     public static ApiReply reply(Handler handler) throws InterruptedException {
         try {
             return new ApiReply.Full(
                     200,
                     HttpHeaders.of("Content-Type", "application/json"),
                     JsonMapper.shared().writeValueAsBytes(handler.handle()));
-        } catch (ConfigException e) {
+        } catch (RejectedException | ConfigException e) {
             throw new ApiStatusException(ApiStatus.bare(409, "Conflict", e.getMessage()));
         } catch (IOException e) {
             throw new ApiStatusException(ApiStatus.unavailable(String.valueOf(e.getMessage())));
