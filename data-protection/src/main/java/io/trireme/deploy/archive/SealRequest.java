@@ -1,5 +1,6 @@
 package io.trireme.deploy.archive;
 
+import io.trireme.deploy.wait.Wait;
 import io.trireme.store.KeyValue;
 import io.trireme.store.LeaseId;
 import io.trireme.store.Revision;
@@ -25,27 +26,24 @@ record SealRequest(StoreKey key) {
 
     /** Returns why the keys are not off site within the limit; empty once they are. */
     Optional<String> submit(Duration limit) throws InterruptedException {
-        var deadline = new Countdown(limit);
-        deadline.restart();
+        Wait wait = Wait.upTo(limit).every(POLL);
         Revision asked = key.put(PENDING);
-        while (true) {
-            String state =
-                    key.find()
-                            .filter(entry -> !asked.isAfter(entry.modified()))
-                            .map(entry -> entry.value().toUtf8())
-                            .orElse(PENDING);
-            if (state.equals(DONE)) {
-                return Optional.empty();
-            }
-            if (deadline.isOver()) {
-                return Optional.of(
-                        state.startsWith(FAILING)
-                                ? state.substring(FAILING.length())
-                                : "no server confirmed the upload within %d s; see `trireme archive status`"
-                                        .formatted(limit.toSeconds()));
-            }
-            Thread.sleep(POLL);
+        String state = wait.poll(() -> stateSince(asked), DONE::equals);
+        if (state.equals(DONE)) {
+            return Optional.empty();
         }
+        return Optional.of(
+                state.startsWith(FAILING)
+                        ? state.substring(FAILING.length())
+                        : "no server confirmed the upload within %d s; see `trireme archive status`"
+                                .formatted(limit.toSeconds()));
+    }
+
+    private String stateSince(Revision asked) {
+        return key.find()
+                .filter(entry -> !asked.isAfter(entry.modified()))
+                .map(entry -> entry.value().toUtf8())
+                .orElse(PENDING);
     }
 
     boolean isOpen() {

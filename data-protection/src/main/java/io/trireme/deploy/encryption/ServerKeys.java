@@ -4,6 +4,7 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.EncryptionSettings;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.EncryptionKey;
+import io.trireme.deploy.wait.Wait;
 import io.trireme.store.Consistency;
 import io.trireme.store.RangeOutcome;
 import io.trireme.store.RangeRequest;
@@ -174,13 +175,12 @@ final class ServerKeys {
      * election, and waiting for that avoids a migration.
      */
     Codec forWrite() {
-        long start = System.nanoTime();
         try {
-            while (founding && !codec.keyring().exists()) {
-                if (System.nanoTime() - start > FOUNDING_WAIT.toNanos()) {
-                    founding = false;
-                }
-                Thread.sleep(POLL);
+            if (founding
+                    && !Wait.upTo(FOUNDING_WAIT)
+                            .every(POLL)
+                            .reaches(() -> !founding || codec.keyring().exists())) {
+                founding = false;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -5,6 +5,7 @@ import io.trireme.api.status.ApiStatus;
 import io.trireme.api.volume.LocalVolumeProtocol;
 import io.trireme.client.ApiClientException;
 import io.trireme.deploy.config.AddonLabel;
+import io.trireme.deploy.wait.Wait;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
@@ -23,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -242,11 +242,11 @@ public final class Undelete {
     }
 
     private void awaitDeletion(Restoration restoration) throws IOException, InterruptedException {
-        long deadline = deadline();
+        Wait wait = newWait();
         for (var state = read(restoration);
                 state.need() == Restoration.Need.WAIT;
                 state = read(restoration)) {
-            if (!pause(deadline)) {
+            if (!wait.pause()) {
                 List<String> finalizers =
                         Stream.of("/metadata/finalizers", "/spec/finalizers")
                                 .map(state.live()::at)
@@ -263,12 +263,12 @@ public final class Undelete {
 
     private void restorePrerequisite(Restoration restoration, List<Restoration> retries)
             throws IOException, InterruptedException {
-        long deadline = deadline();
+        Wait wait = newWait();
         var again = new ArrayList<Restoration>();
         do {
             again.clear();
             attempt(restoration, again);
-        } while (again.contains(restoration) && pause(deadline));
+        } while (again.contains(restoration) && wait.pause());
         if (missing.contains(uid(restoration.step()))) {
             throw new IOException(
                     HistoryText.printable(
@@ -288,7 +288,7 @@ public final class Undelete {
                     round.size() + " objects",
                     failures.getOrDefault(round.getFirst().step().label(), ""));
         }
-        for (long deadline = deadline(); !round.isEmpty() && pause(deadline); ) {
+        for (Wait wait = newWait(); !round.isEmpty() && wait.pause(); ) {
             var next = new ArrayList<Restoration>();
             for (Restoration restoration : round) {
                 attempt(restoration, next);
@@ -325,7 +325,7 @@ public final class Undelete {
     /** An outage must not change the order, or workloads could start before their Secrets exist. */
     private void restoreWhenAvailable(Restoration restoration)
             throws IOException, InterruptedException {
-        long deadline = deadline();
+        Wait wait = newWait();
         int conflicts = 0;
         while (true) {
             try {
@@ -333,7 +333,7 @@ public final class Undelete {
                 return;
             } catch (ApiClientException e) {
                 if (e.isUnavailable() || e.isTooManyRequests() || e.code() == 504) {
-                    if (!pause(deadline)) {
+                    if (!wait.pause()) {
                         throw new IOException(
                                 HistoryText.printable(
                                         "stopped at %s: %s; run the command again"
@@ -378,14 +378,14 @@ public final class Undelete {
     }
 
     private void awaitVolumes() throws IOException, InterruptedException {
-        long deadline = deadline();
+        Wait wait = newWait();
         for (Restoration restoration : pending) {
             while (restoration.step().is("persistentvolumes")
                     && read(restoration)
                             .live()
                             .at("/metadata/annotations")
                             .has(LocalVolumeProtocol.RESTORING)) {
-                if (!pause(deadline)) {
+                if (!wait.pause()) {
                     failures.put(
                             restoration.step().label(),
                             "its node has not confirmed that the data is back; see the volume's Events");
@@ -399,17 +399,8 @@ public final class Undelete {
         return step.object().at("/metadata/uid").asString("");
     }
 
-    private long deadline() {
-        return System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
-    }
-
-    /** Returns false, without a pause, once the deadline has passed. */
-    private static boolean pause(long deadline) throws InterruptedException {
-        if (System.nanoTime() - deadline >= 0) {
-            return false;
-        }
-        Thread.sleep(PAUSE);
-        return true;
+    private Wait newWait() {
+        return Wait.upTo(timeout).every(PAUSE);
     }
 
     private void print(String word, String subject, String detail) {

@@ -13,6 +13,7 @@ import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.deploy.server.Server;
+import io.trireme.deploy.wait.Wait;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -122,21 +123,17 @@ public final class EmbeddedControlPlane implements AutoCloseable {
         return names;
     }
 
-    private interface Condition {
-        boolean holds() throws InterruptedException;
-    }
-
-    private void await(String what, Condition ready) throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + START_LIMIT.toNanos();
-        while (!ready.holds()) {
+    private void await(String what, Wait.Attempt<Boolean, IOException> ready)
+            throws IOException, InterruptedException {
+        Wait wait = Wait.upTo(START_LIMIT).every(POLL);
+        while (!ready.run()) {
             if (server.fault().isDone()) {
                 throw new IOException("the control plane stopped", server.fault().join());
             }
-            if (System.nanoTime() - deadline >= 0) {
+            if (!wait.pause()) {
                 throw new IOException(
                         what + " is not ready after " + START_LIMIT.toSeconds() + " s");
             }
-            Thread.sleep(POLL);
         }
     }
 

@@ -7,6 +7,7 @@ import io.trireme.api.codec.protobuf.ObjectMessage;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiResponse;
 import io.trireme.client.ApiTransport;
+import io.trireme.deploy.wait.Wait;
 
 import tools.jackson.databind.node.ObjectNode;
 
@@ -25,8 +26,6 @@ final class TrainingRequests {
     private static final String TABLE = JSON + ";as=Table;v=v1;g=meta.k8s.io";
     private static final String MERGE_PATCH = "application/merge-patch+json";
     private static final int CONFLICT = 409;
-    private static final Duration POLL = Duration.ofMillis(200);
-    private static final int POLLS_MAX = 300;
 
     private final ApiTransport transport;
     private final LongAdder count = new LongAdder();
@@ -42,10 +41,8 @@ final class TrainingRequests {
     /** Pods are rejected until a controller has created it. */
     void awaitServiceAccount() throws IOException, InterruptedException {
         var get = ApiCall.get("/api/v1/namespaces/default/serviceaccounts/default");
-        for (int polls = 0; polls < POLLS_MAX && !call(get).success(); polls++) {
-            Thread.sleep(POLL);
-        }
-        send(get);
+        Wait.upTo(Duration.ofMinutes(1))
+                .until("the default ServiceAccount", () -> call(get).success());
     }
 
     void create(TrainingKind kind, String name) throws IOException, InterruptedException {

@@ -2,6 +2,7 @@ package io.trireme.deploy.cluster;
 
 import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.wait.Wait;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +31,6 @@ public final class ClusterProcesses {
     private static final int LAST_LINES = 5;
     private static final String MESSAGE_MARK = "trireme: ";
     private static final Duration STOP_LIMIT = Duration.ofSeconds(15);
-    private static final Duration LOOK_PERIOD = Duration.ofMillis(20);
 
     private final LocalCluster cluster;
     private final ClusterLayout layout;
@@ -145,9 +145,7 @@ public final class ClusterProcesses {
     }
 
     private ProcessHandle launch(String name, List<String> command) throws IOException {
-        var process = builder(name, command).redirectInput(Path.of("/dev/null").toFile()).start();
-        register(name, process.toHandle());
-        return process.toHandle();
+        return Daemons.start(builder(name, command), processFile(name));
     }
 
     /** The command line of a server, the balancer or the hollow nodes. */
@@ -159,18 +157,8 @@ public final class ClusterProcesses {
 
     /** A builder for a process that outlives this one and writes to the log files of its name. */
     public ProcessBuilder builder(String name, List<String> program) {
-        var command = new ArrayList<String>();
-        // Its own session, so that closing the terminal or Ctrl-C does not stop the cluster.
-        if (Files.isExecutable(Path.of("/usr/bin/setsid"))) {
-            command.add("/usr/bin/setsid");
-        }
-        command.addAll(program);
-        var builder = new ProcessBuilder(command);
-        builder.environment().put("TRIREME_LOG_FILE", logFile(name).toString());
-        builder.environment().put("TRIREME_NO_BUILD", "1");
+        var builder = Daemons.builder(program, logFile(name), outputFile(name));
         builder.environment().put("TRIREME_LOCAL_CLUSTER", "1");
-        builder.redirectOutput(outputFile(name).toFile());
-        builder.redirectErrorStream(true);
         return builder;
     }
 
@@ -217,7 +205,7 @@ public final class ClusterProcesses {
      */
     public void stop(List<String> names, Consumer<String> stopped)
             throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + STOP_LIMIT.toNanos();
+        Wait grace = Wait.upTo(STOP_LIMIT);
         var running = new LinkedHashMap<String, ProcessHandle>();
         for (String name : names) {
             find(name).ifPresent(process -> running.put(name, process));
@@ -225,11 +213,8 @@ public final class ClusterProcesses {
         running.values().forEach(ProcessHandle::destroy);
         for (String name : names) {
             var process = running.get(name);
-            if (process != null && !ended(process, deadline - System.nanoTime())) {
-                process.destroyForcibly();
-                if (!ended(process, STOP_LIMIT.toNanos())) {
-                    throw new IOException(name + " (pid " + process.pid() + ") did not exit");
-                }
+            if (process != null) {
+                Daemons.awaitExit(name, process, grace);
             }
             processFile(name).delete();
             stopped.accept(process == null ? name + " was not running" : name + " stopped");
@@ -243,17 +228,10 @@ public final class ClusterProcesses {
         stop(names.stream().filter(this::hasServer).toList(), stopped);
     }
 
-    /** Java's own wait looks at a process that is no child of this one every 0.3 s and more. */
-    private static boolean ended(ProcessHandle process, long limitNanos)
-            throws InterruptedException {
-        long deadline = System.nanoTime() + limitNanos;
-        while (ProcessFile.runs(process)) {
-            if (System.nanoTime() - deadline >= 0) {
-                return false;
-            }
-            Thread.sleep(LOOK_PERIOD);
-        }
-        return true;
+    public IOException startFailure(String name) throws IOException {
+        return new IOException(
+                "%s did not start: %s\nThe other processes are running; stop them with: %s"
+                        .formatted(name, exitReason(name), CommandHint.of("down", folder)));
     }
 
     public Path logFile(String name) {

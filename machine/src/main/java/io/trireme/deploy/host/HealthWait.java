@@ -7,6 +7,7 @@ import io.trireme.deploy.operations.TaskFailedException;
 import io.trireme.deploy.status.ClusterStatus;
 import io.trireme.deploy.status.ServerStatus;
 import io.trireme.deploy.status.StatusReader;
+import io.trireme.deploy.wait.Wait;
 import io.trireme.node.task.Deadline;
 
 import org.slf4j.Logger;
@@ -36,14 +37,9 @@ final class HealthWait implements AutoCloseable {
     private final Platform platform;
     private final Attempt attempt;
     private final boolean failsOnExit;
-    private final Deadline deadline;
+    private final Wait wait;
     private final JsonClient api;
     private Optional<StatusReader> status = Optional.empty();
-
-    /** Returns what is still missing. */
-    interface Check {
-        Optional<String> findProblem() throws IOException, InterruptedException;
-    }
 
     /**
      * @param failsOnExit false after a boot, when a service may fail until the network is up
@@ -52,7 +48,8 @@ final class HealthWait implements AutoCloseable {
         this.platform = platform;
         this.attempt = attempt;
         this.failsOnExit = failsOnExit;
-        this.deadline = Deadline.in(Duration.ofSeconds(attempt.claim().task().timeoutSeconds()));
+        this.wait =
+                Wait.upTo(Duration.ofSeconds(attempt.claim().task().timeoutSeconds())).every(POLL);
         this.api = new JsonClient(platform);
     }
 
@@ -113,13 +110,15 @@ final class HealthWait implements AutoCloseable {
                 .orElse(MissingNode.getInstance());
     }
 
-    private void await(Service service, Check check) throws IOException, InterruptedException {
+    /** Waits until the check finds no problem. */
+    private void await(Service service, Wait.Attempt<Optional<String>, IOException> check)
+            throws IOException, InterruptedException {
         var nextReport = Deadline.in(REPORT_PERIOD);
         while (true) {
             String problem;
             try {
                 if (platform.isRunning(service)) {
-                    Optional<String> found = check.findProblem();
+                    Optional<String> found = check.run();
                     if (found.isEmpty()) {
                         return;
                     }
@@ -134,14 +133,13 @@ final class HealthWait implements AutoCloseable {
             } catch (IOException | RuntimeException e) {
                 problem = String.valueOf(e.getMessage());
             }
-            if (deadline.passed()) {
+            if (!wait.pause()) {
                 throw failure(service, "is not healthy (" + problem + ")");
             }
             if (nextReport.passed()) {
                 report("waiting for the " + service.command() + ": " + problem);
                 nextReport = Deadline.in(REPORT_PERIOD);
             }
-            Thread.sleep(POLL);
         }
     }
 

@@ -10,7 +10,7 @@ import io.trireme.deploy.operations.JsonClient;
 import io.trireme.deploy.operations.Restarts;
 import io.trireme.deploy.operations.TaskFailedException;
 import io.trireme.deploy.restart.RestartKind;
-import io.trireme.node.task.Deadline;
+import io.trireme.deploy.wait.Wait;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -162,14 +162,10 @@ record ManagedHost(Platform platform, InstantSource clock) implements Host, Host
     }
 
     private void awaitShutdown(String boot) throws IOException, InterruptedException {
-        var deadline = Deadline.in(SHUTDOWN_LIMIT);
-        while (bootId().equals(boot)) {
-            if (deadline.passed()) {
-                throw new TaskFailedException(
-                        "%s has not shut down after %d minutes; see `systemctl list-jobs` there"
-                                .formatted(name(), SHUTDOWN_LIMIT.toMinutes()));
-            }
-            Thread.sleep(SHUTDOWN_POLL);
+        if (!Wait.upTo(SHUTDOWN_LIMIT).every(SHUTDOWN_POLL).reaches(() -> !bootId().equals(boot))) {
+            throw new TaskFailedException(
+                    "%s has not shut down after %d minutes; see `systemctl list-jobs` there"
+                            .formatted(name(), SHUTDOWN_LIMIT.toMinutes()));
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.trireme.deploy.host;
 
 import io.trireme.deploy.cluster.ClusterProcesses;
+import io.trireme.deploy.cluster.Daemons;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.install.InstalledServices;
@@ -9,7 +10,6 @@ import io.trireme.deploy.install.Service;
 import io.trireme.deploy.operations.RunnerStarter;
 import io.trireme.deploy.pki.PrivateFolder;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,7 +80,7 @@ public final class RunnerStarters {
             if (runner.process().find().isPresent()) {
                 return;
             }
-            var command = new ArrayList<>(List.of("setsid"));
+            var command = new ArrayList<String>();
             if (Files.exists(runner.resume())) {
                 command.addAll(List.of("sh", runner.resume().toString()));
             } else {
@@ -88,16 +88,11 @@ public final class RunnerStarters {
                 command.addAll(COMMAND);
             }
             PrivateFolder.make(files.logs());
-            var builder =
-                    new ProcessBuilder(command)
-                            .directory(files.root().toFile())
-                            .redirectErrorStream(true)
-                            .redirectOutput(files.logs().resolve("operation.out").toFile());
-            builder.environment()
-                    .put("TRIREME_LOG_FILE", files.logs().resolve("operation.log").toString());
+            Path log = files.logs().resolve("operation.log");
+            var builder = Daemons.builder(command, log, log.resolveSibling("operation.out"));
             // The launcher sets it for an agent. A server that the runner starts must not get it.
             builder.environment().remove("MALLOC_ARENA_MAX");
-            launch(builder, runner);
+            Daemons.start(builder.directory(files.root().toFile()), runner.process());
         }
     }
 
@@ -129,16 +124,13 @@ public final class RunnerStarters {
             command.add(cluster.launcher().toString());
             command.addAll(COMMAND);
             command.addAll(List.of("--dir=" + folder, "--machine=" + machine));
-            launch(processes.builder(ClusterProcesses.runnerOf(machine), command), runner);
+            var builder = processes.builder(ClusterProcesses.runnerOf(machine), command);
+            Daemons.start(builder, runner.process());
         }
 
         @Override
         public boolean isLocal() {
             return true;
         }
-    }
-
-    private static void launch(ProcessBuilder builder, RunnerFiles runner) throws IOException {
-        runner.process().write(builder.redirectInput(new File("/dev/null")).start().toHandle());
     }
 }

@@ -2,9 +2,10 @@ package io.trireme.deploy.install;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.deploy.cluster.Daemons;
 import io.trireme.deploy.cluster.ProcessFile;
 import io.trireme.deploy.pki.PrivateFolder;
-import io.trireme.node.task.Deadline;
+import io.trireme.deploy.wait.Wait;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,12 +19,8 @@ import java.util.Optional;
  * Services as background processes of root, for machines without systemd. Nothing restarts them.
  */
 final class BackgroundServices implements Services {
-    /** The process waits for a line, so it cannot outlive a command that wrote no pid file. */
-    private static final List<String> DETACHED =
-            List.of("setsid", "sh", "-c", "read -r _ && exec \"$@\" </dev/null", "sh");
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration POLL = Duration.ofMillis(50);
     private static final int TAIL_LINES = 6;
 
     private final MachineFiles files;
@@ -39,25 +36,15 @@ final class BackgroundServices implements Services {
         if (isRunning(service)) {
             return;
         }
-        var command = new ArrayList<>(DETACHED);
-        command.addAll(List.of(launcher.toString(), service.command()));
+        var command = new ArrayList<>(List.of(launcher.toString(), service.command()));
         command.addAll(
                 service == Service.SERVER
                         ? List.of("--config", files.serverConfig().toString())
                         : AgentEnv.read(files).arguments(files));
         PrivateFolder.make(files.logs());
         var builder =
-                new ProcessBuilder(command)
-                        .directory(files.root().toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(files.log(service, "out").toFile());
-        builder.environment().put("TRIREME_NO_BUILD", "1");
-        builder.environment().put("TRIREME_LOG_FILE", files.log(service, "log").toString());
-        Process process = builder.start();
-        try (var gate = process.getOutputStream()) {
-            files.pidFile(service).write(process.toHandle());
-            gate.write('\n');
-        }
+                Daemons.builder(command, files.log(service, "log"), files.log(service, "out"));
+        Daemons.start(builder.directory(files.root().toFile()), files.pidFile(service));
     }
 
     @Override
@@ -83,17 +70,10 @@ final class BackgroundServices implements Services {
 
     private static void stop(ProcessFile process, String name)
             throws IOException, InterruptedException {
-        process.find().ifPresent(ProcessHandle::destroy);
-        var graceful = Deadline.in(STOP_TIMEOUT);
-        var forced = Deadline.in(STOP_TIMEOUT.multipliedBy(2));
-        while (process.find().isPresent()) {
-            if (forced.passed()) {
-                throw new IOException("the " + name + " did not exit after SIGKILL");
-            }
-            if (graceful.passed()) {
-                process.find().ifPresent(ProcessHandle::destroyForcibly);
-            }
-            Thread.sleep(POLL);
+        Optional<ProcessHandle> running = process.find();
+        if (running.isPresent()) {
+            running.get().destroy();
+            Daemons.awaitExit("the " + name, running.get(), Wait.upTo(STOP_TIMEOUT));
         }
         process.delete();
     }

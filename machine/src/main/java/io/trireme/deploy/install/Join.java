@@ -12,6 +12,7 @@ import io.trireme.deploy.join.JoinToken;
 import io.trireme.deploy.pki.SharedSecrets;
 import io.trireme.deploy.settings.CopyFiles;
 import io.trireme.deploy.settings.stored.ConfiguredFiles;
+import io.trireme.deploy.wait.NotYetException;
 import io.trireme.node.agent.AgentAccess;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.agent.AgentConfigException;
@@ -144,7 +145,7 @@ public final class Join {
     /** The Node may still be Ready from before the move. */
     private void requireMoved() throws IOException {
         if (servesOldAddress()) {
-            throw new Waiter.NotYetException(
+            throw new NotYetException(
                     "it has no serving certificate for "
                             + workerAddress()
                             + "; see `kubectl get csr`");
@@ -267,11 +268,11 @@ public final class Join {
         }
     }
 
-    private static void requireListening(HostPort address) throws Waiter.NotYetException {
+    private static void requireListening(HostPort address) throws NotYetException {
         try (var socket = new Socket()) {
             socket.connect(address.socketAddress());
         } catch (IOException e) {
-            throw new Waiter.NotYetException(address + ": " + e.getMessage());
+            throw new NotYetException(address + ": " + e.getMessage());
         }
     }
 

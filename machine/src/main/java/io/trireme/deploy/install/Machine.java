@@ -16,6 +16,8 @@ import io.trireme.deploy.join.JoinClient;
 import io.trireme.deploy.join.KubeconfigText;
 import io.trireme.deploy.pki.AdminKubeconfig;
 import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.deploy.wait.NotYetException;
+import io.trireme.deploy.wait.Wait;
 import io.trireme.node.agent.AgentAccess;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.agent.BootstrapToken;
@@ -328,7 +330,7 @@ public final class Machine implements AutoCloseable {
                                 access.findUnexpiredTls(now())
                                         .orElseThrow(
                                                 () ->
-                                                        new Waiter.NotYetException(
+                                                        new NotYetException(
                                                                 "the agent has no valid one")));
         var servers =
                 Stream.concat(Stream.of(through), serversOf(agent).stream()).distinct().toList();
@@ -410,13 +412,12 @@ public final class Machine implements AutoCloseable {
                         .flatMap(status -> status.getConditions().stream())
                         .filter(condition -> condition.getType().equals("Ready"))
                         .findAny()
-                        .orElseThrow(() -> new Waiter.NotYetException("it has not registered"));
+                        .orElseThrow(() -> new NotYetException("it has not registered"));
         if (!ready.getStatus().equals("True") && !needsOtherNetwork(agent)) {
-            throw new Waiter.NotYetException("it is not Ready: " + ready.getMessage());
+            throw new NotYetException("it is not Ready: " + ready.getMessage());
         }
         if (!access.hasServingCertificate()) {
-            throw new Waiter.NotYetException(
-                    "it has no serving certificate; see `kubectl get csr`");
+            throw new NotYetException("it has no serving certificate; see `kubectl get csr`");
         }
     }
 
@@ -430,7 +431,8 @@ public final class Machine implements AutoCloseable {
      *
      * @param leaveCluster undoes what the installation did in the cluster. If it fails, all stays
      */
-    <T> T install(InstallRecord record, Waiter.Attempt<T> steps, Waiter.Action leaveCluster)
+    <T> T install(
+            InstallRecord record, Wait.Attempt<T, IOException> steps, Waiter.Action leaveCluster)
             throws IOException, InterruptedException {
         boolean isNew = record.isNew(files);
         boolean hadBackups = Files.exists(files.backups());

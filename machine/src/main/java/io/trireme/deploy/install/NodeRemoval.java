@@ -7,6 +7,7 @@ import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.deploy.join.JoinClient;
 import io.trireme.deploy.restart.Drain;
+import io.trireme.deploy.wait.NotYetException;
 import io.trireme.node.agent.AgentAccess;
 import io.trireme.node.agent.AgentConfig;
 
@@ -79,7 +80,7 @@ final class NodeRemoval implements AutoCloseable {
     private void evict(List<Pod> pods) throws IOException, InterruptedException {
         List<String> waiting = new Drain(client.api(), name).evictRemaining(pods);
         if (!waiting.isEmpty()) {
-            throw new Waiter.NotYetException(String.join("; ", waiting));
+            throw new NotYetException(String.join("; ", waiting));
         }
     }
 

@@ -2,6 +2,8 @@ package io.trireme.deploy.install;
 
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
+import io.trireme.deploy.wait.NotYetException;
+import io.trireme.deploy.wait.Wait;
 import io.trireme.node.task.Deadline;
 
 import java.io.IOException;
@@ -10,44 +12,33 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** Waits and retries within a command's time limit. */
+/**
+ * The API calls of an installation. They share one {@link Wait}, which ends with the service's log
+ * if a started service exits.
+ */
 final class Waiter {
-    private static final Duration PAUSE = Duration.ofMillis(200);
 
     /** A server checks tokens and roles against its caches, which may not hold new ones yet. */
     private static final Duration CACHE_DELAY = Duration.ofSeconds(3);
 
     private final Services services;
     private final Duration timeout;
-    private Deadline deadline;
+    private Wait wait;
     private final Set<Service> watched = EnumSet.noneOf(Service.class);
 
     Waiter(Services services, Duration timeout) {
         this.services = services;
         this.timeout = timeout;
-        this.deadline = Deadline.in(timeout);
-    }
-
-    interface Attempt<T> {
-        T run() throws IOException, InterruptedException;
+        this.wait = Wait.upTo(timeout);
     }
 
     interface Action {
         void run() throws IOException, InterruptedException;
     }
 
-    /** Thrown by an attempt whose goal is not reached yet; the message says why. */
-    static final class NotYetException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        NotYetException(String message) {
-            super(message);
-        }
-    }
-
     /** Gives the later waits the whole time limit. */
     void resetDeadline() {
-        deadline = Deadline.in(timeout);
+        wait = Wait.upTo(timeout);
     }
 
     /** Makes all later waits fail as soon as the service has exited. */
@@ -70,7 +61,8 @@ final class Waiter {
      *
      * @param goal completes "timed out waiting for"
      */
-    <T> T get(String goal, Attempt<T> attempt) throws IOException, InterruptedException {
+    <T> T get(String goal, Wait.Attempt<T, IOException> attempt)
+            throws IOException, InterruptedException {
         Optional<Deadline> cachesCurrent = Optional.empty();
         while (true) {
             String reason;
@@ -90,12 +82,11 @@ final class Waiter {
                 reason = e.getMessage();
             }
             requireRunning();
-            if (deadline.passed()) {
+            if (!wait.pause()) {
                 throw new IOException(
                         "timed out after %d s (--timeout) waiting for %s: %s%s"
                                 .formatted(timeout.toSeconds(), goal, reason, logs()));
             }
-            Thread.sleep(PAUSE);
         }
     }
 

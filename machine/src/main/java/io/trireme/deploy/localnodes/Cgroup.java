@@ -1,5 +1,7 @@
 package io.trireme.deploy.localnodes;
 
+import io.trireme.deploy.cluster.Daemons;
+
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -116,15 +118,16 @@ record Cgroup(List<Path> directories) {
 
     /** Kills all processes in the cgroup and its descendants, and removes the directories. */
     void destroy() throws IOException, InterruptedException {
-        Poll.until(
-                "the removal of the cgroups " + directories,
-                () -> {
-                    boolean gone = true;
-                    for (Path directory : directories) {
-                        gone &= tryDestroy(directory);
-                    }
-                    return gone;
-                });
+        Daemons.newWait()
+                .until(
+                        "the removal of the cgroups " + directories,
+                        () -> {
+                            boolean gone = true;
+                            for (Path directory : directories) {
+                                gone &= tryDestroy(directory);
+                            }
+                            return gone;
+                        });
     }
 
     private static boolean tryDestroy(Path directory) throws IOException {

@@ -1,8 +1,10 @@
 package io.trireme.deploy.localnodes;
 
 import io.trireme.deploy.cluster.ClusterProcesses;
+import io.trireme.deploy.cluster.Daemons;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.CommandHint;
+import io.trireme.deploy.wait.Wait;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -17,8 +19,6 @@ import java.util.function.BiConsumer;
  * killed before that, the input ends and the process exits.
  */
 final class ProcessStarter {
-    private static final List<String> GATE =
-            List.of("sh", "-c", "read -r _ && exec \"$@\" </dev/null", "sh");
 
     private final LocalCluster cluster;
     private final ClusterProcesses processes;
@@ -79,28 +79,29 @@ final class ProcessStarter {
     ProcessHandle start(String name, Placement placement, List<String> command)
             throws IOException, InterruptedException {
         var words = new ArrayList<>(placement.wrapper());
-        words.addAll(GATE);
+        words.addAll(Daemons.GATE);
         words.addAll(command);
         var builder = processes.builder(name, words);
         isolate(builder.environment());
         Process first = builder.start();
         var chain = new ArrayList<>(List.of(first.toHandle()));
         try (var gate = first.getOutputStream()) {
-            Poll.until(
-                    "the start of " + name,
-                    () -> {
-                        if (!first.isAlive()) {
-                            throw failure(name);
-                        }
-                        while (chain.size() <= placement.forks()) {
-                            var child = chain.getLast().children().findAny();
-                            if (child.isEmpty()) {
-                                return false;
-                            }
-                            chain.add(child.get());
-                        }
-                        return true;
-                    });
+            Daemons.newWait()
+                    .until(
+                            "the start of " + name,
+                            () -> {
+                                if (!first.isAlive()) {
+                                    throw processes.startFailure(name);
+                                }
+                                while (chain.size() <= placement.forks()) {
+                                    var child = chain.getLast().children().findAny();
+                                    if (child.isEmpty()) {
+                                        return false;
+                                    }
+                                    chain.add(child.get());
+                                }
+                                return true;
+                            });
             placement.cgroup().add(chain.getLast());
             processes.register(name, chain.getLast());
             gate.write('\n');
@@ -113,24 +114,17 @@ final class ProcessStarter {
     }
 
     /** Waits until a started process is ready, and fails with its last output if it exits. */
-    void await(String name, Poll.Condition ready) throws IOException, InterruptedException {
-        Poll.until(
-                name + "; see: " + CommandHint.of("logs " + name, cluster.folder()),
-                () -> {
-                    if (processes.find(name).isEmpty()) {
-                        throw failure(name);
-                    }
-                    return ready.holds();
-                });
-    }
-
-    private IOException failure(String name) throws IOException {
-        return new IOException(
-                name
-                        + " did not start: "
-                        + processes.exitReason(name)
-                        + "\nThe other processes are running; stop them with: "
-                        + CommandHint.of("down", cluster.folder()));
+    void await(String name, Wait.Attempt<Boolean, IOException> ready)
+            throws IOException, InterruptedException {
+        Daemons.newWait()
+                .until(
+                        name + "; see: " + CommandHint.of("logs " + name, cluster.folder()),
+                        () -> {
+                            if (processes.find(name).isEmpty()) {
+                                throw processes.startFailure(name);
+                            }
+                            return ready.run();
+                        });
     }
 
     /** The caller's proxies, temporary directory and the like are not valid inside the cluster. */

@@ -3,6 +3,9 @@ package io.trireme.deploy.install;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.trireme.deploy.wait.NotYetException;
+import io.trireme.deploy.wait.Wait;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,10 +22,10 @@ final class WaiterTest {
                         new BackgroundServices(new MachineFiles(root), root),
                         Duration.ofSeconds(2));
         var failures = new AtomicInteger(Integer.MAX_VALUE);
-        Waiter.Attempt<String> attempt =
+        Wait.Attempt<String, IOException> attempt =
                 () -> {
                     if (failures.getAndDecrement() > 0) {
-                        throw new Waiter.NotYetException("starting");
+                        throw new NotYetException("starting");
                     }
                     return "ready";
                 };

@@ -12,7 +12,7 @@ import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.DeleteOptions;
 import io.trireme.client.ListOptions;
 import io.trireme.client.ObjectKey;
-import io.trireme.node.task.Deadline;
+import io.trireme.deploy.wait.Wait;
 
 import java.io.IOException;
 import java.time.Instant;
@@ -71,18 +71,12 @@ final class NamespacePods implements CheckPods {
     @Override
     public ObjectKey create(Pod pod) throws InterruptedException {
         pod.getMetadata().setNamespace(namespace);
-        var retries = Deadline.in(timeouts.call());
-        while (true) {
-            try {
-                return ObjectKey.of(api.resource(Pod.class).create(pod));
-            } catch (ApiClientException e) {
-                // Pods are forbidden until a controller has created the namespace's ServiceAccount.
-                if (!e.isForbidden() || retries.passed()) {
-                    throw e;
-                }
-                retries.sleep(Timeouts.POLL_PERIOD);
-            }
-        }
+        // Pods are forbidden until a controller has created the namespace's ServiceAccount.
+        return Wait.upTo(timeouts.call())
+                .every(Timeouts.POLL_PERIOD)
+                .retry(
+                        () -> ObjectKey.of(api.resource(Pod.class).create(pod)),
+                        e -> e instanceof ApiClientException failed && failed.isForbidden());
     }
 
     @Override

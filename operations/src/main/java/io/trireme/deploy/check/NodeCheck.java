@@ -14,6 +14,7 @@ import io.trireme.client.ListOptions;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.json.StatusReader;
 import io.trireme.controllers.workload.NodeStates;
+import io.trireme.deploy.wait.Wait;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.task.Deadline;
 
@@ -117,6 +118,7 @@ final class NodeCheck {
         var selector =
                 new ListOptions(
                         "", "spec.nodeName=" + name() + ",metadata.name=" + key.name(), 0, "");
+        Wait wait = Wait.upTo(deadline.left()).every(Timeouts.POLL_PERIOD);
         var retries = Deadline.in(timeouts.retries());
         while (true) {
             Optional<Pod> pod =
@@ -131,11 +133,10 @@ final class NodeCheck {
             if (failure.isEmpty()) {
                 retries = Deadline.in(timeouts.retries());
             }
-            if (deadline.passed() || retries.passed()) {
+            if (retries.passed() || !wait.pause()) {
                 throw new IOException(
                         failure.isPresent() ? failure.get() : describeTimeout(key, pod));
             }
-            deadline.sleep(Timeouts.POLL_PERIOD);
         }
     }
 
@@ -156,8 +157,8 @@ final class NodeCheck {
                 ApiCall.get(
                         "/api/v1/namespaces/%s/pods/%s/log?container=check&limitBytes=4096"
                                 .formatted(key.namespace(), key.name()));
-        var retries = Deadline.in(timeouts.retries());
-        while (true) {
+        Wait wait = Wait.upTo(timeouts.retries()).every(Timeouts.POLL_PERIOD);
+        do {
             var response = api.call(call);
             if (!response.success()) {
                 throw new ApiClientException(
@@ -167,11 +168,8 @@ final class NodeCheck {
                 findings.pass(Check.LOGS);
                 return;
             }
-            if (retries.passed()) {
-                throw new IOException("the log lacks the line that the pod printed");
-            }
-            retries.sleep(Timeouts.POLL_PERIOD);
-        }
+        } while (wait.pause());
+        throw new IOException("the log lacks the line that the pod printed");
     }
 
     private void probeLocal() throws IOException, InterruptedException {

@@ -1,6 +1,7 @@
 package io.trireme.deploy.operations;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The position of an operation in its plan. {@link Transitions} changes it.
@@ -63,17 +64,29 @@ public record Progress(
                 notUndone);
     }
 
-    Progress with(Current next, long nextSerial) {
+    Progress withTask(Current next, long nextSerial) {
         return new Progress(
                 phase, index, next, nextSerial, paused, aborting, cause, skipped, notUndone);
     }
 
-    Progress with(boolean pause, boolean abort, String why) {
-        return new Progress(phase, index, current, serial, pause, abort, why, skipped, notUndone);
+    Progress withPaused(boolean next) {
+        return new Progress(
+                phase, index, current, serial, next, aborting, cause, skipped, notUndone);
     }
 
-    Progress without(List<String> nextSkipped, List<String> nextNotUndone) {
+    /** An abort ends a pause. It is pending until {@link #at} moves to another step. */
+    Progress abortingFor(String why) {
+        return new Progress(phase, index, current, serial, false, true, why, skipped, notUndone);
+    }
+
+    Progress plusSkipped(String machine) {
+        var next = Stream.concat(skipped.stream(), Stream.of(machine)).toList();
         return new Progress(
-                phase, index, current, serial, paused, aborting, cause, nextSkipped, nextNotUndone);
+                phase, index, current, serial, paused, aborting, cause, next, notUndone);
+    }
+
+    Progress plusNotUndone(String machine) {
+        var next = Stream.concat(notUndone.stream(), Stream.of(machine)).toList();
+        return new Progress(phase, index, current, serial, paused, aborting, cause, skipped, next);
     }
 }

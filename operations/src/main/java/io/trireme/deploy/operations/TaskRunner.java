@@ -3,6 +3,7 @@ package io.trireme.deploy.operations;
 import io.trireme.deploy.operations.TaskSource.Claim;
 import io.trireme.deploy.operations.TaskSource.Report;
 import io.trireme.deploy.operations.TaskSource.Result;
+import io.trireme.deploy.wait.Wait;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,18 +81,17 @@ public record TaskRunner(
     /** A result that is lost would have the action run again. */
     private void deliver(Report report, Duration limit, Supervision supervision)
             throws IOException, InterruptedException {
-        long start = System.nanoTime();
+        Wait wait = Wait.upTo(limit).every(REPORT_RETRY);
         while (true) {
             try {
                 var _ = source.report(report);
                 return;
             } catch (IOException | RuntimeException e) {
                 // Credentials that are being replaced fail in either way.
-                if (System.nanoTime() - start > limit.toNanos()) {
+                supervision.run();
+                if (!wait.pause()) {
                     throw e;
                 }
-                supervision.run();
-                Thread.sleep(REPORT_RETRY);
             }
         }
     }

@@ -5,9 +5,7 @@ import io.trireme.deploy.operations.Progress.Current;
 import io.trireme.deploy.operations.Progress.Phase;
 import io.trireme.deploy.operations.Task.Place;
 
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The state machine of an operation. Pure.
@@ -61,8 +59,7 @@ record Transitions(Plan plan, Progress now) {
 
     Progress skip() {
         String machine = findTask().orElseThrow().machine();
-        var next = now.without(plus(now.skipped(), machine), now.notUndone());
-        return new Transitions(plan, next).done();
+        return new Transitions(plan, now.plusSkipped(machine)).done();
     }
 
     /** A process that claims a task again has ended its last run, so an abort can go ahead. */
@@ -71,12 +68,13 @@ record Transitions(Plan plan, Progress now) {
             return undo(now.cause());
         }
         Current last = now.current();
-        return now.with(new Current(true, true, last.failures(), last.detail()), now.serial() + 1);
+        return now.withTask(
+                new Current(true, true, last.failures(), last.detail()), now.serial() + 1);
     }
 
     Progress describe(String detail) {
         Current last = now.current();
-        return now.with(
+        return now.withTask(
                 new Current(last.begun(), last.running(), last.failures(), detail), now.serial());
     }
 
@@ -100,10 +98,10 @@ record Transitions(Plan plan, Progress now) {
             return undo(now.aborting() ? now.cause() : step().description() + ": " + reason);
         }
         int failures = now.current().failures() + 1;
-        return now.with(
+        return now.withTask(
                         new Current(now.current().begun(), false, failures, reason),
                         now.serial() + 1)
-                .with(now.paused() || failures >= FAILURES_MAX, false, now.cause());
+                .withPaused(now.paused() || failures >= FAILURES_MAX);
     }
 
     /** A worker that is off does not hold up the undoing of the other machines. */
@@ -114,21 +112,20 @@ record Transitions(Plan plan, Progress now) {
                 && step().skippable()
                 && task.place() != Place.CLUSTER
                 && off) {
-            return undoFrom(
-                    now.without(now.skipped(), plus(now.notUndone(), task.machine())),
-                    now.index() - 1);
+            return undoFrom(now.plusNotUndone(task.machine()), now.index() - 1);
         }
         return fail(reason);
     }
 
     Progress pause() {
-        return now.with(true, now.aborting(), now.cause());
+        return now.withPaused(true);
     }
 
     Progress resume() {
         Current last = now.current();
-        return now.with(new Current(last.begun(), last.running(), 0, last.detail()), now.serial())
-                .with(false, now.aborting(), now.cause());
+        return now.withTask(
+                        new Current(last.begun(), last.running(), 0, last.detail()), now.serial())
+                .withPaused(false);
     }
 
     /**
@@ -146,16 +143,15 @@ record Transitions(Plan plan, Progress now) {
                             .formatted(plan.summary()));
         }
         String cause = "aborted by " + user;
-        return now.current().running() ? now.with(false, true, cause) : undo(cause);
+        return now.current().running() ? now.abortingFor(cause) : undo(cause);
     }
 
     Progress abandon(String user) {
-        return now.with(false, false, "abandoned by " + user).at(Phase.ABANDONED, now.index());
+        return now.abortingFor("abandoned by " + user).at(Phase.ABANDONED, now.index());
     }
 
     private Progress undo(String cause) {
-        return undoFrom(
-                now.with(false, false, cause), now.index() - (now.current().begun() ? 0 : 1));
+        return undoFrom(now.abortingFor(cause), now.index() - (now.current().begun() ? 0 : 1));
     }
 
     private Progress undoFrom(Progress progress, int last) {
@@ -171,9 +167,5 @@ record Transitions(Plan plan, Progress now) {
     private static boolean isLeftOut(Task undo, Progress progress) {
         return progress.skipped().contains(undo.machine())
                 || (undo.place() != Place.CLUSTER && progress.notUndone().contains(undo.machine()));
-    }
-
-    private static List<String> plus(List<String> names, String name) {
-        return Stream.concat(names.stream(), Stream.of(name)).toList();
     }
 }

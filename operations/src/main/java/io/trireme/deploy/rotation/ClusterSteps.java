@@ -5,6 +5,7 @@ import io.trireme.deploy.certificates.LoadedKeys;
 import io.trireme.deploy.operations.Attempt;
 import io.trireme.deploy.operations.TaskFailedException;
 import io.trireme.deploy.pki.KeyArchive;
+import io.trireme.deploy.wait.Wait;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,20 +60,14 @@ record ClusterSteps(CaRotation.Parts parts, RotationStore store) {
     }
 
     void awaitNodes(Attempt attempt) throws IOException, InterruptedException {
-        long start = System.nanoTime();
+        Wait wait = Wait.upTo(RENEWAL_LIMIT).every(POLL);
         String digest = keys().trust(true).digest();
-        while (true) {
-            Duration waited = Duration.ofNanos(System.nanoTime() - start);
+        do {
+            boolean justBegun = wait.elapsed().compareTo(NOTICE_LIMIT) < 0;
             List<String> awaited =
                     new Followers(parts.objects())
                             .behind(digest).stream()
-                                    .filter(
-                                            node ->
-                                                    waited.compareTo(
-                                                                    node.trust().isEmpty()
-                                                                            ? NOTICE_LIMIT
-                                                                            : RENEWAL_LIMIT)
-                                                            < 0)
+                                    .filter(node -> justBegun || !node.trust().isEmpty())
                                     .map(Followers.NodeState::name)
                                     .toList();
             if (awaited.isEmpty()) {
@@ -83,8 +78,7 @@ record ClusterSteps(CaRotation.Parts parts, RotationStore store) {
                             + (awaited.size() > NAMED_MAX
                                     ? awaited.size() + " nodes"
                                     : String.join(", ", awaited)));
-            Thread.sleep(POLL);
-        }
+        } while (wait.pause());
     }
 
     void beginCounting(Attempt attempt) throws IOException {

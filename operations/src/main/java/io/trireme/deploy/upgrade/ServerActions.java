@@ -8,6 +8,7 @@ import io.trireme.deploy.operations.Attempt;
 import io.trireme.deploy.operations.TaskFailedException;
 import io.trireme.deploy.pki.ApiAccess;
 import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.deploy.wait.Wait;
 import io.trireme.store.LeadershipOutcome;
 import io.trireme.store.Store;
 import io.trireme.store.StoreStatus;
@@ -79,12 +80,8 @@ final class ServerActions {
             throw new IOException(server + " has not taken the leadership");
         }
         transferredFor = attempt.claim().operation();
-        long start = System.nanoTime();
-        while (isClaimValid(attempt)) {
-            if (System.nanoTime() - start > LEAD_TIMEOUT.toNanos()) {
-                throw failure;
-            }
-            Thread.sleep(POLL);
+        if (!Wait.upTo(LEAD_TIMEOUT).every(POLL).reaches(() -> !isClaimValid(attempt))) {
+            throw failure;
         }
     }
 

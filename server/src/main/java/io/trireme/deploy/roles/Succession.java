@@ -3,6 +3,7 @@ package io.trireme.deploy.roles;
 import static java.util.Objects.requireNonNull;
 
 import io.trireme.deploy.status.ElectedLeases.Elected;
+import io.trireme.deploy.wait.Wait;
 
 import java.time.Duration;
 import java.util.Collection;
@@ -69,14 +70,13 @@ public final class Succession implements AutoCloseable {
         if (!matters.getAsBoolean()) {
             return;
         }
-        long since = System.nanoTime();
+        Wait taken = Wait.upTo(limits.taken()).every(LOOK_PERIOD);
+        Wait atWork = Wait.upTo(limits.atWork()).every(LOOK_PERIOD);
         try {
             for (var least = least(); least != Handoff.AT_WORK; least = least()) {
-                var limit = least == Handoff.FREE ? limits.taken() : limits.atWork();
-                if (System.nanoTime() - since >= limit.toNanos()) {
+                if (!(least == Handoff.FREE ? taken : atWork).pause()) {
                     return;
                 }
-                Thread.sleep(LOOK_PERIOD);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

@@ -8,6 +8,7 @@ import io.trireme.deploy.encryption.Encryption;
 import io.trireme.deploy.pki.CertificateCheck;
 import io.trireme.deploy.settings.CopyFiles;
 import io.trireme.deploy.store.StoreSettings;
+import io.trireme.deploy.wait.Wait;
 import io.trireme.store.Bytes;
 import io.trireme.store.KeyRange;
 import io.trireme.store.RangeOutcome;
@@ -63,17 +64,15 @@ public final class ScratchServer {
     }
 
     private static void awaitWrite(Store store) throws InterruptedException {
-        long start = System.nanoTime();
+        Wait wait = Wait.upTo(START_LIMIT).every(POLL);
         while (true) {
             try {
                 store.commitOverQuota(Transaction.put(PROBE, Bytes.EMPTY));
                 return;
             } catch (StoreException.Unavailable | StoreException.OutcomeUnknown e) {
-                if (store.status().fault().isPresent()
-                        || System.nanoTime() - start > START_LIMIT.toNanos()) {
+                if (store.status().fault().isPresent() || !wait.pause()) {
                     throw e;
                 }
-                Thread.sleep(POLL);
             }
         }
     }
