@@ -1,0 +1,87 @@
+package io.trireme.deploy.command;
+
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * The output of a command that takes several steps. Progress goes to standard error. Plans and
+ * results go to standard output, unless {@code -o json} reserves that for the report.
+ */
+final class ProgressDisplay {
+    private static final String CYAN = "\033[36m";
+    private static final String RESET = "\033[0m";
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    @Mixin private ReportFormat format;
+    private List<String> shownDetails = List.of();
+
+    void progress(String line) {
+        print(spec.commandLine().getErr(), line);
+    }
+
+    void step(int number, int count, String text) {
+        labelled("[%d/%d]".formatted(number, count), text);
+    }
+
+    void step(String subject, String state) {
+        labelled("%-18s".formatted(subject), state);
+    }
+
+    /** Shows what the current step is waiting for. A detail that persists is shown once. */
+    void details(List<String> details) {
+        for (String detail : details) {
+            if (!detail.isEmpty() && !shownDetails.contains(detail)) {
+                progress(detail.indent(6).stripTrailing());
+            }
+        }
+        shownDetails = details;
+    }
+
+    void result(String line) {
+        print(results(), line);
+    }
+
+    PrintWriter results() {
+        return format.isJson() ? spec.commandLine().getErr() : spec.commandLine().getOut();
+    }
+
+    /** Prints the report if {@code -o json} was given. */
+    void report(Object report) {
+        if (format.isJson()) {
+            format.print(spec.commandLine().getOut(), report);
+        }
+    }
+
+    private void labelled(String label, String text) {
+        progress((usesColour() ? CYAN + label + RESET : label) + " " + text);
+        shownDetails = List.of();
+    }
+
+    private static void print(PrintWriter writer, String line) {
+        writer.println(line);
+        writer.flush();
+    }
+
+    /**
+     * Java cannot tell whether standard error is a terminal, so compare it with standard output.
+     */
+    private static boolean usesColour() {
+        try {
+            return System.getenv().getOrDefault("NO_COLOR", "").isEmpty()
+                    && !"dumb".equals(System.getenv("TERM"))
+                    && Prompt.findTerminal().isPresent()
+                    && Files.isSameFile(Path.of("/dev/fd/1"), Path.of("/dev/fd/2"));
+        } catch (IOException _) {
+            return false;
+        }
+    }
+}
