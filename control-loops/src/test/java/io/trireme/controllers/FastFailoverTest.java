@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.trireme.api.names.NodeAgentNames;
 import io.trireme.api.names.SuspicionReport;
 import io.trireme.api.pod.PodStates;
 import io.trireme.client.ApiClient;
@@ -18,6 +19,7 @@ import io.trireme.client.events.EventRecorder;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.RequiredInformers;
 import io.trireme.client.informer.SharedInformers;
+import io.trireme.client.lease.RestartNotice;
 import io.trireme.client.testing.FakeApiServer;
 import io.trireme.controllers.cache.ClusterCaches;
 import io.trireme.controllers.loop.ControlLoop;
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -132,6 +135,82 @@ final class FastFailoverTest {
 
         assertEquals("ready", pass(9, "b", "c"));
         assertEquals("unready", pass(0.25, "b", "c"));
+    }
+
+    @Test
+    void agentThatAnnouncedItsRestartHas90Seconds() throws InterruptedException {
+        announceRestart();
+        assertEquals("ready", pass(89.75, "b", "c"));
+        assertEquals("unready", pass(0.25, "b", "c"));
+        assertEquals("evicted", pass(2, "b", "c"));
+    }
+
+    @Test
+    void newLeaderHonoursAnAnnouncedRestart() throws InterruptedException {
+        announceRestart();
+        changeLeader();
+        assertEquals("ready", pass(89.75, "b", "c"));
+    }
+
+    @Test
+    void machineThatDiesDuringARestartFailsOver8SecondsAfterItsPeersReportIt()
+            throws InterruptedException {
+        annotateMaintenance("upgrade");
+        announceRestart();
+        assertEquals("ready", pass(20, "b", "c"));
+        reportNodeA();
+        assertEquals("ready", pass(7.75, "b", "c"));
+        assertEquals("unready", pass(0.25, "b", "c"));
+        assertEquals("evicted", pass(2, "b", "c"));
+    }
+
+    /** Like an agent of 0.3.0, the new one here leaves the notice in the Lease. */
+    @Test
+    void newAgentMayMissRenewalsOnlyInItsFirst30Seconds() throws InterruptedException {
+        announceRestart();
+        pass(1, "a", "b", "c");
+        assertEquals("ready", pass(29, "b", "c"));
+        pass(1, "a", "b", "c");
+        assertEquals("unready", pass(8, "b", "c"));
+    }
+
+    @Test
+    void nodeInMaintenanceHas7MinutesWithoutAnAnnouncement() throws InterruptedException {
+        pass(2, "b", "c");
+        annotateMaintenance("upgrade");
+        assertEquals("ready", pass(417.75, "b"));
+        assertEquals("unready", pass(0.25, "b"));
+    }
+
+    @Test
+    void agentThatIsStillAwayAfterTheMaintenanceLosesItsPods() throws InterruptedException {
+        annotateMaintenance("upgrade");
+        assertEquals("ready", pass(20, "b", "c"));
+        annotateMaintenance(null);
+        assertEquals("ready", pass(69.75, "b", "c"));
+        assertEquals("unready", pass(0.25, "b", "c"));
+    }
+
+    private void announceRestart() throws InterruptedException {
+        Lease lease = client.resource(Lease.class).require(new ObjectKey("kube-node-lease", "a"));
+        lease.getSpec().setLeaseDurationSeconds(40);
+        lease.getSpec().setRenewTime(lease.getSpec().getRenewTime().plus(TICK));
+        RestartNotice.addTo(lease);
+        Lease _ = client.resource(Lease.class).update(lease);
+        awaitCaches();
+        nodes.wake("a");
+    }
+
+    private void annotateMaintenance(String value) throws InterruptedException {
+        var annotations = Collections.singletonMap(NodeAgentNames.MAINTENANCE_ANNOTATION, value);
+        Node _ =
+                client.resource(Node.class)
+                        .patch(
+                                ObjectKey.clusterScoped("a"),
+                                PatchType.MERGE,
+                                Map.of("metadata", Map.of("annotations", annotations)));
+        awaitCaches();
+        nodes.wake("a");
     }
 
     /** The new leader sees each other node's first change only with its second heartbeat. */

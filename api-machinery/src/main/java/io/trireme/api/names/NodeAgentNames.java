@@ -14,6 +14,9 @@ public final class NodeAgentNames {
     /** On a Node: the seconds after which its Lease should expire, for fast node failover. */
     public static final String LEASE_DURATION_ANNOTATION = "trireme.io/lease-duration-seconds";
 
+    /** On a Node, with any value: its agent may be away, so fast node failover waits longer. */
+    public static final String MAINTENANCE_ANNOTATION = "trireme.io/maintenance";
+
     /** The domain of {@link #kubeletName}. It exists only in certificates, not in DNS. */
     public static final String KUBELET_DOMAIN = ".kubelet.trireme.internal";
 

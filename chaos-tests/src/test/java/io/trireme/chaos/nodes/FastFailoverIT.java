@@ -3,9 +3,11 @@ package io.trireme.chaos.nodes;
 import static io.trireme.chaos.nodes.TestNamespace.await;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.chaos.cluster.ClusterState;
 import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.client.lease.RestartNotice;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -107,6 +109,26 @@ final class FastFailoverIT {
         if (which.equals("all")) {
             pass(OUTAGE);
         }
+        assertUndisturbed(before);
+    }
+
+    @Test
+    @Order(2)
+    void slowRestartOfAnAgentEvictsNothing() throws Exception {
+        List<String> before = replicas();
+        String node = namespace.pod(before.getFirst()).getSpec().getNodeName();
+        var lease = nodes.client().leases().inNamespace("kube-node-lease").withName(node);
+
+        cluster.stop(node + "-agent");
+        assertTrue(RestartNotice.isIn(lease.require()));
+        pass(OUTAGE);
+        cluster.restart();
+
+        await().until(() -> lease.require().getSpec().getLeaseDurationSeconds() == 8);
+        assertUndisturbed(before);
+    }
+
+    private static void assertUndisturbed(List<String> before) {
         assertEquals(before, await().ignoreExceptions().until(FastFailoverIT::replicas, _ -> true));
         for (String replica : before) {
             assertEquals(
@@ -118,7 +140,7 @@ final class FastFailoverIT {
     }
 
     @Test
-    @Order(2)
+    @Order(3)
     void deadNodesPodServesElsewhere() throws Exception {
         // In the background, because a request to the dead node hangs.
         namespace.run(

@@ -99,7 +99,7 @@ public record FenceDeclaration(
         lease.getMetadata().setAnnotations(annotations);
     }
 
-    private static String renewal(Lease lease) {
+    static String renewal(Lease lease) {
         return lease.getSpec() == null || lease.getSpec().getRenewTime() == null
                 ? "never"
                 : Long.toString(lease.getSpec().getRenewTime().toInstant().toEpochMilli());
@@ -111,7 +111,7 @@ public record FenceDeclaration(
         return uids;
     }
 
-    private static String annotation(Lease lease, String key) {
+    static String annotation(Lease lease, String key) {
         Map<String, String> annotations = lease.getMetadata().getAnnotations();
         return annotations == null ? "" : annotations.getOrDefault(key, "");
     }

@@ -1,5 +1,8 @@
 package io.trireme.controllers.nodelifecycle;
 
+import static com.google.common.collect.Comparators.max;
+import static com.google.common.collect.Comparators.min;
+
 import static java.util.Objects.requireNonNullElse;
 
 import com.codahale.metrics.MetricRegistry;
@@ -20,6 +23,7 @@ import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.client.ResourceClient;
+import io.trireme.client.lease.RestartNotice;
 import io.trireme.client.queue.WorkQueue;
 import io.trireme.controllers.cache.ClusterCaches;
 import io.trireme.controllers.loop.ControlLoop;
@@ -69,6 +73,7 @@ public final class NodeLifecycleLoop {
     private final Optional<HeartbeatFlow> flow;
 
     private final Map<String, Sign> signs = new ConcurrentHashMap<>();
+    private final Map<String, RestartGrace> restarts = new ConcurrentHashMap<>();
 
     /**
      * By zone: until when no node of it gets the evicting taint. Guarded by itself. Nodes that wait
@@ -125,6 +130,7 @@ public final class NodeLifecycleLoop {
     private Optional<Duration> reconcile(String name) throws InterruptedException {
         Optional<Node> cached = caches.nodes().find(ObjectKey.clusterScoped(name));
         if (cached.isEmpty()) {
+            restarts.remove(name);
             Sign last = signs.remove(name);
             if (last != null) {
                 tell(last.node(), "RemovingNode", "Removing Node %s from Controller");
@@ -133,15 +139,7 @@ public final class NodeLifecycleLoop {
         }
         Node node = cached.get();
         Instant now = term.steady().instant();
-        Duration grace =
-                NodeStates.condition(node, NodeConditions.READY).isPresent()
-                        ? config.gracePeriod()
-                        : config.startupGracePeriod();
-        Sign sign = sign(node, now);
-        Instant silentAt = sign.seen().plus(grace);
-        if (sign.fast()) {
-            silentAt = Collections.min(List.of(silentAt, fastSilentAt(name, sign, now)));
-        }
+        Instant silentAt = silentAt(node, now);
         Optional<RuntimeException> failure = Optional.empty();
         if (!silentAt.isAfter(now)) {
             node = silence(node, term.clock().instant());
@@ -159,20 +157,59 @@ public final class NodeLifecycleLoop {
                 : Optional.empty();
     }
 
+    private Instant silentAt(Node node, Instant now) {
+        String name = node.getMetadata().getName();
+        Optional<Lease> lease = caches.nodeLeases().find(new ObjectKey(LEASES, name));
+        Sign sign = sign(node, lease.map(Lease::getSpec), now);
+        Duration grace =
+                NodeStates.condition(node, NodeConditions.READY).isPresent()
+                        ? config.gracePeriod()
+                        : config.startupGracePeriod();
+        Instant standard = sign.seen().plus(grace);
+        if (flow.isEmpty()) {
+            return standard;
+        }
+        boolean notice = lease.filter(RestartNotice::isIn).isPresent();
+        RestartGrace restart = observeRestart(node, notice, now);
+        Optional<Instant> extended = restart.findPeriod(sign.seen()).map(sign.seen()::plus);
+        if (extended.isEmpty()) {
+            return sign.fast() ? min(standard, fastSilentAt(name, sign, now)) : standard;
+        }
+        // The kernel responds to probes without an agent, so a reported node is not just
+        // restarting.
+        Instant latest = max(standard, extended.get());
+        return restart.reportedSince()
+                .map(since -> flow.get().silentAt(max(since, sign.seen()), now))
+                .map(lost -> min(latest, sign.fast() || notice ? lost : max(lost, standard)))
+                .orElse(latest);
+    }
+
+    private RestartGrace observeRestart(Node node, boolean notice, Instant now) {
+        String name = node.getMetadata().getName();
+        var cause = notice ? RestartGrace.Cause.NOTICE : RestartGrace.Cause.NONE;
+        if (requireNonNullElse(node.getMetadata().getAnnotations(), Map.of())
+                .containsKey(NodeAgentNames.MAINTENANCE_ANNOTATION)) {
+            cause = RestartGrace.Cause.MAINTENANCE;
+        }
+        boolean unreachable = reported.orElseThrow().findTimeLeft(name).isPresent();
+        RestartGrace next =
+                restarts.getOrDefault(name, RestartGrace.NONE).observe(cause, unreachable, now);
+        restarts.put(name, next);
+        return next;
+    }
+
     /** A reported node may have used up time on standby, but this leader waits at least half. */
     private Instant fastSilentAt(String name, Sign sign, Instant now) {
         Instant usual = flow.orElseThrow().silentAt(sign.seen(), now);
         Instant earliest = usual.minus(config.fastGracePeriod().orElseThrow().dividedBy(2));
         return reported.flatMap(silence -> silence.findTimeLeft(name))
-                .map(left -> Collections.max(List.of(now.plus(left), earliest)))
+                .map(left -> max(now.plus(left), earliest))
                 .filter(usual::isAfter)
                 .orElse(usual);
     }
 
-    private Sign sign(Node node, Instant now) {
+    private Sign sign(Node node, Optional<LeaseSpec> spec, Instant now) {
         String name = node.getMetadata().getName();
-        Optional<LeaseSpec> spec =
-                caches.nodeLeases().find(new ObjectKey(LEASES, name)).map(Lease::getSpec);
         String lease = spec.map(one -> String.valueOf(one.getRenewTime())).orElse("");
         // What this controller writes itself must not count as a sign of the node's life.
         String status =

@@ -23,6 +23,11 @@ public record Operation(Header header, Plan plan, Progress progress) {
         return transitions().findTask();
     }
 
+    /** Like {@link #findTask}, and empty while a pause holds the task back. */
+    Optional<Task> findDueTask() {
+        return findTask().filter(_ -> !progress.paused() || progress.current().running());
+    }
+
     Transitions transitions() {
         return new Transitions(plan, progress);
     }

@@ -1,22 +1,12 @@
 package io.trireme.deploy.operations;
 
-import io.fabric8.kubernetes.api.model.Node;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.client.ApiClient;
-import io.trireme.client.ApiClientException;
-import io.trireme.client.ObjectKey;
-import io.trireme.client.PatchType;
 import io.trireme.deploy.config.ConfigException;
-
-import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -34,21 +24,12 @@ public final class TaskNotifier implements OperationLoops.Observer {
     private final Operations operations;
     private final String server;
     private final RunnerStarter starter;
-    private final Nodes nodes;
+    private final NodeAnnotation hint;
     private final LongSupplier nanos;
-    private final TreeSet<String> annotated = new TreeSet<>();
-    private boolean swept;
+
     private String position = "";
     private long sinceNanos;
     private long round;
-
-    /** The annotations of the cluster's Nodes. */
-    interface Nodes {
-        List<String> annotated();
-
-        /** Sets or removes one. A Node that is gone is ignored. */
-        void annotate(String node, Optional<String> value) throws InterruptedException;
-    }
 
     public TaskNotifier(
             Operations operations,
@@ -56,19 +37,24 @@ public final class TaskNotifier implements OperationLoops.Observer {
             RunnerStarter starter,
             ObjectReader objects,
             Supplier<ApiClient> admin) {
-        this(operations, server, starter, new ApiNodes(objects, admin), System::nanoTime);
+        this(
+                operations,
+                server,
+                starter,
+                new NodeAnnotation.ApiNodes(ANNOTATION, objects, admin),
+                System::nanoTime);
     }
 
     TaskNotifier(
             Operations operations,
             String server,
             RunnerStarter starter,
-            Nodes nodes,
+            NodeAnnotation.Nodes nodes,
             LongSupplier nanos) {
         this.operations = operations;
         this.server = server;
         this.starter = starter;
-        this.nodes = nodes;
+        this.hint = new NodeAnnotation(nodes);
         this.nanos = nanos;
     }
 
@@ -77,8 +63,7 @@ public final class TaskNotifier implements OperationLoops.Observer {
             throws IOException, InterruptedException {
         Optional<String> machine =
                 operation
-                        .filter(one -> !one.progress().paused() || isRunning(one))
-                        .flatMap(Operation::findTask)
+                        .flatMap(Operation::findDueTask)
                         .filter(task -> task.place() == Task.Place.HOST)
                         .map(Task::machine);
         if (machine.isEmpty()) {
@@ -87,14 +72,10 @@ public final class TaskNotifier implements OperationLoops.Observer {
             notifyIfDue(operation.get(), machine.get(), leader);
         }
         if (leader) {
-            removeAnnotationsExcept(machine);
+            hint.removeExcept(machine);
         } else {
-            swept = false;
+            hint.standBy();
         }
-    }
-
-    private static boolean isRunning(Operation operation) {
-        return operation.progress().current().running();
     }
 
     private void notifyIfDue(Operation operation, String machine, boolean leader)
@@ -127,8 +108,7 @@ public final class TaskNotifier implements OperationLoops.Observer {
         if (machine.isPresent() && starter.isLocal()) {
             start(name);
         } else if (machine.filter(ClusterState.Machine::node).isPresent()) {
-            annotated.add(name);
-            nodes.annotate(name, Optional.of(position + "/" + server + "/" + due));
+            hint.set(name, position + "/" + server + "/" + due);
         }
     }
 
@@ -137,53 +117,6 @@ public final class TaskNotifier implements OperationLoops.Observer {
             starter.start(machine);
         } catch (ConfigException e) {
             operations.decline(machine, e.getMessage());
-        }
-    }
-
-    private void removeAnnotationsExcept(Optional<String> machine) throws InterruptedException {
-        if (!swept) {
-            annotated.addAll(nodes.annotated());
-            swept = true;
-        }
-        for (String node : List.copyOf(annotated)) {
-            if (!machine.equals(Optional.of(node))) {
-                nodes.annotate(node, Optional.empty());
-                annotated.remove(node);
-            }
-        }
-    }
-
-    private record ApiNodes(ObjectReader objects, Supplier<ApiClient> admin) implements Nodes {
-        @Override
-        public List<String> annotated() {
-            return objects.list(ObservedCluster.NODES, "").stream()
-                    .filter(node -> node.at("/metadata/annotations").has(ANNOTATION))
-                    .map(node -> node.at("/metadata/name").asString(""))
-                    .toList();
-        }
-
-        @Override
-        public void annotate(String node, Optional<String> value) throws InterruptedException {
-            var annotations = Collections.singletonMap(ANNOTATION, value.orElse(null));
-            try {
-                var _ =
-                        admin.get()
-                                .resource(Node.class)
-                                .patch(
-                                        ObjectKey.clusterScoped(node),
-                                        PatchType.MERGE,
-                                        JsonMapper.shared()
-                                                .valueToTree(
-                                                        Map.of(
-                                                                "metadata",
-                                                                Map.of(
-                                                                        "annotations",
-                                                                        annotations))));
-            } catch (ApiClientException e) {
-                if (!e.isNotFound()) {
-                    throw e;
-                }
-            }
         }
     }
 }

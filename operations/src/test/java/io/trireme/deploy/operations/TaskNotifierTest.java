@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-final class TaskNotifierTest implements TaskNotifier.Nodes {
+final class TaskNotifierTest implements NodeAnnotation.Nodes {
     private final InMemoryStore store = new InMemoryStore();
     private final Map<String, String> annotations = new TreeMap<>();
     private final List<String> started = new ArrayList<>();
@@ -134,5 +134,46 @@ final class TaskNotifierTest implements TaskNotifier.Nodes {
         assertEquals(
                 "change: server-1 cannot do this: no unit; see a.md",
                 operations.find().orElseThrow().progress().cause());
+    }
+
+    @Test
+    void maintenanceMarkOutlastsALeaderAndARollbackButNotTheOperation() throws Exception {
+        submit("server-2");
+        new MaintenanceMarker(true, this).observe(operations.find(), true);
+        assertEquals(Set.of("server-2"), annotations.keySet());
+
+        var successor = new MaintenanceMarker(true, this);
+        endTask("server-2", TaskSource.Result.FAILED);
+        successor.observe(operations.find(), true);
+        assertEquals(Set.of("server-2"), annotations.keySet());
+
+        endTask("server-2", TaskSource.Result.DONE);
+        successor.observe(operations.find(), true);
+        assertEquals(Map.of(), annotations);
+    }
+
+    @Test
+    void maintenanceMarkNeedsTheLeaderFastFailoverAndNoPause() throws Exception {
+        submit("worker-1");
+        var marker = new MaintenanceMarker(true, this);
+        new MaintenanceMarker(false, this).observe(operations.find(), true);
+        marker.observe(operations.find(), false);
+        assertEquals(Map.of(), annotations);
+
+        marker.observe(operations.find(), true);
+        operations.control(Operations.Control.PAUSE, "ann");
+        marker.observe(operations.find(), true);
+        assertEquals(Map.of(), annotations);
+
+        operations.control(Operations.Control.RESUME, "ann");
+        marker.observe(operations.find(), true);
+        assertEquals(Set.of("worker-1"), annotations.keySet());
+    }
+
+    private void endTask(String machine, TaskSource.Result result) throws InterruptedException {
+        var claim = operations.claim(Task.Place.HOST, machine).orElseThrow();
+        var _ =
+                operations.report(
+                        new TaskSource.Report(claim.operation(), claim.serial(), result, ""));
     }
 }

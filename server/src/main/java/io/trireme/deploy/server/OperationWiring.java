@@ -12,6 +12,7 @@ import io.trireme.deploy.certificates.KubeconfigWatch;
 import io.trireme.deploy.config.RunningBuild;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.encryption.Encryption;
+import io.trireme.deploy.operations.MaintenanceMarker;
 import io.trireme.deploy.operations.ObservedCluster;
 import io.trireme.deploy.operations.Operation;
 import io.trireme.deploy.operations.OperationKind;
@@ -86,6 +87,11 @@ final class OperationWiring {
         operations =
                 new Operations(
                         parts.store(), parts.config().clusterId(), cluster, kinds, parts.clock());
+        observers.add(
+                new MaintenanceMarker(
+                        parts.config().controllers().failover().fastGracePeriod().isPresent(),
+                        parts.resources().reader(),
+                        parts.admin()));
         observers.add(
                 new TaskNotifier(
                         operations,

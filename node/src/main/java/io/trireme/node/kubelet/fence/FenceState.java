@@ -1,6 +1,7 @@
 package io.trireme.node.kubelet.fence;
 
 import io.trireme.client.lease.FenceDeclaration;
+import io.trireme.client.lease.RestartNotice;
 
 import java.time.Duration;
 import java.util.Map;
@@ -22,7 +23,7 @@ public final class FenceState {
     public static final Duration DURATION = Duration.ofSeconds(17);
 
     /** The time that an agent which stops in order leaves to the next one. */
-    public static final Duration HANDOVER_DURATION = Duration.ofSeconds(90);
+    public static final Duration HANDOVER_DURATION = RestartNotice.DURATION;
 
     /**
      * A renewal on its way to the server.

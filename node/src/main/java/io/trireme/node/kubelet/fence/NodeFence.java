@@ -6,9 +6,9 @@ import io.trireme.client.ListOptions;
 import io.trireme.client.lease.FenceDeclaration;
 import io.trireme.node.NodeContext;
 import io.trireme.node.lease.LeaseExtension;
+import io.trireme.node.lease.LeaseHandover;
 import io.trireme.node.lease.LeaseHolder;
 import io.trireme.node.lease.LeaseTiming;
-import io.trireme.node.lease.NodeLease;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
@@ -38,9 +38,6 @@ public final class NodeFence implements LeaseExtension, AutoCloseable {
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration IDLE = Duration.ofDays(1);
     private static final Duration HANDOVER_POLL = Duration.ofMillis(20);
-
-    /** Enough for a renewal that times out at a silent server, and the next one. */
-    private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(6);
 
     /** On the Lease: the wait for another boot that is left, so that it outlasts this agent. */
     private static final String WAIT_ANNOTATION = "trireme.io/fence-wait-millis";
@@ -101,7 +98,9 @@ public final class NodeFence implements LeaseExtension, AutoCloseable {
             state.beginHandover(Uptime.millis());
         }
         renewNow.run();
-        for (var end = Deadline.in(HANDOVER_TIMEOUT); !end.passed(); end.sleep(HANDOVER_POLL)) {
+        for (var end = Deadline.in(LeaseHandover.TIMEOUT);
+                !end.passed();
+                end.sleep(HANDOVER_POLL)) {
             if (locked(state::isHandedOver)) {
                 log.atInfo()
                         .addKeyValue("seconds", FenceState.HANDOVER_DURATION.toSeconds())
@@ -186,10 +185,7 @@ public final class NodeFence implements LeaseExtension, AutoCloseable {
         }
         FenceState.Renewal renewal = locked(() -> state.prepare(revoked, Uptime.millis()));
         renewal.declaration().writeTo(lease);
-        if (renewal.duration().equals(FenceState.HANDOVER_DURATION)) {
-            // With a short Lease, fast failover would evict the pods during the restart.
-            lease.getSpec().setLeaseDurationSeconds(NodeLease.DURATION_SECONDS);
-        }
+
         return () -> {
             synchronized (state) {
                 state.confirm(renewal);

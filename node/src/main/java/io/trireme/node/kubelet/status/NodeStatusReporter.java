@@ -20,6 +20,7 @@ import io.trireme.node.kubelet.pod.NodeState;
 import io.trireme.node.kubelet.runtime.RuntimeHealth;
 import io.trireme.node.kubelet.runtime.RuntimeMonitor;
 import io.trireme.node.lease.LeaseExtension;
+import io.trireme.node.lease.LeaseHandover;
 import io.trireme.node.lease.LeaseTiming;
 import io.trireme.node.lease.NodeLease;
 import io.trireme.node.task.Deadline;
@@ -63,6 +64,7 @@ public final class NodeStatusReporter implements AutoCloseable {
     private final ResourceClient<Node> nodes;
     private final NodeStatusPlan plan;
     private final NodeLease lease;
+    private final LeaseHandover handover = new LeaseHandover();
     private final SandboxProbe sandboxProbe;
     private CgroupProbe cgroupProbe = () -> {};
     private final Tasks tasks = new Tasks();
@@ -77,7 +79,7 @@ public final class NodeStatusReporter implements AutoCloseable {
 
     private Consumer<NodeStatus> devices = _ -> {};
     private NetworkHealth network = new NetworkHealth(List.of(), () -> false);
-    private LeaseExtension leaseExtension = LeaseExtension.NONE;
+    private LeaseExtension leaseExtension = handover;
     private Deadline nextReport = Deadline.now();
     private boolean registered;
 
@@ -124,6 +126,10 @@ public final class NodeStatusReporter implements AutoCloseable {
     /** Has a part add to each renewal of the Lease. Call it before {@link #start}. */
     public void extendLease(LeaseExtension extension) {
         this.leaseExtension = leaseExtension.andThen(extension);
+    }
+
+    public LeaseHandover handover() {
+        return handover;
     }
 
     /** Has the Lease renewed now. */

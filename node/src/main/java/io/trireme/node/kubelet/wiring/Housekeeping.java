@@ -17,6 +17,8 @@ import io.trireme.node.kubelet.stats.NodeStats;
 import io.trireme.node.kubelet.stats.Summary;
 import io.trireme.node.kubelet.status.NodeStatusReporter;
 import io.trireme.node.kubelet.worker.PodWorkers;
+import io.trireme.node.lease.LeaseHandover;
+import io.trireme.node.lease.LeaseTiming;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
@@ -136,12 +138,25 @@ final class Housekeeping implements EvictionManager.Host, NodeEvents, AutoClosea
         return archives.map(ImageArchives::hasSynced).orElse(true);
     }
 
-    /** A machine that shuts down gets no time for a restart, so its fenced pods move soon. */
-    private void handOverFence() throws InterruptedException {
-        if (!workers.fence().podUids().isEmpty()
-                && !(Logind.systemdRuns()
+    /** A machine that shuts down gets no time for a restart, so its pods move soon. */
+    private void handOver() throws InterruptedException {
+        boolean fenced = !workers.fence().podUids().isEmpty();
+        boolean fast = !LeaseTiming.of(reporter.node()).equals(LeaseTiming.STANDARD);
+        if (!(fenced || fast)
+                || (Logind.systemdRuns()
                         && new Logind(List.of(), Logind.DROP_IN).isSystemStopping())) {
+            return;
+        }
+        var deadline = Deadline.in(LeaseHandover.TIMEOUT);
+        reporter.handover().begin();
+        reporter.wakeLease();
+        if (fenced) {
             workers.fence().handOver();
+        }
+        if (fast && !reporter.handover().await(deadline.left())) {
+            log.atWarn()
+                    .log(
+                            "cannot announce the restart; pods are evicted unless an agent returns in time");
         }
     }
 
@@ -203,7 +218,7 @@ final class Housekeeping implements EvictionManager.Host, NodeEvents, AutoClosea
     public void close() {
         tasks.close();
         try {
-            handOverFence();
+            handOver();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

@@ -154,13 +154,7 @@ final class NodeFenceTest {
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> renew().stopWithin().toSeconds() == 90 && enforcersSecondsLeft() > 17);
         assertTrue(handover.get());
-        assertEquals(
-                40,
-                node.client
-                        .resource(Lease.class)
-                        .require(LEASE)
-                        .getSpec()
-                        .getLeaseDurationSeconds());
+
         fence.close();
 
         open();
