@@ -2,6 +2,7 @@ package io.trireme.deploy.command;
 
 import io.trireme.deploy.check.CheckReport;
 import io.trireme.deploy.config.ArchiveUrl;
+import io.trireme.deploy.install.HaPreset;
 import io.trireme.deploy.install.Init;
 import io.trireme.deploy.install.MachineFiles;
 import io.trireme.deploy.install.MachineSpec;
@@ -34,6 +35,16 @@ import java.util.concurrent.Callable;
         mixinStandardHelpOptions = true)
 public final class InitCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
+
+    @Option(
+            names = "--ha",
+            description =
+                    "set all that the highest HA level needs, and print what that costs; needs --virtual-ip, or a load balancer's name in --tls-san")
+    private boolean ha;
+
+    @Option(names = "--dry-run", description = "print what would be done, and exit")
+    private boolean dryRun;
+
     @Mixin private MachineOptions options;
 
     @Option(
@@ -70,6 +81,8 @@ public final class InitCommand implements Callable<Integer> {
             String joinWorker,
             Optional<CheckReport> check) {}
 
+    private record DryRunReport(boolean dryRun, String name, String address, String serverConfig) {}
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         Optional<Duration> lifetime = Lifetime.parse(spec, ttl);
@@ -78,6 +91,15 @@ public final class InitCommand implements Callable<Integer> {
                     spec.commandLine(), "pass --restore and --recovery-key together");
         }
         imported.requireValid();
+        if (ha && from != null) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--restore keeps the old cluster's settings, so leave out --ha; afterwards `trireme status` shows what the next HA level needs");
+        }
+        if (dryRun && imported.isGiven()) {
+            throw new ParameterException(
+                    spec.commandLine(), "to preview an import, run `trireme import --dry-run`");
+        }
         addons.read();
         if (from == null) {
             if (source.hasPoint()) {
@@ -108,7 +130,10 @@ public final class InitCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         return run.run(
                 machine -> {
-                    MachineSpec own = options.spec(true);
+                    MachineSpec own = machineSpec();
+                    if (dryRun) {
+                        return preview(own, new Init(machine, own, restore).plan());
+                    }
                     Init.JoinCommands join =
                             imported.isGiven()
                                     ? imported.init(machine, own, lifetime, run::say)
@@ -147,5 +172,26 @@ public final class InitCommand implements Callable<Integer> {
                             join.worker(),
                             run.checkFirstNode(machine));
                 });
+    }
+
+    private MachineSpec machineSpec() throws IOException {
+        MachineSpec own = options.spec(true);
+        if (ha) {
+            own = HaPreset.apply(own);
+            run.say(HaPreset.describe(own));
+        }
+        return own;
+    }
+
+    private DryRunReport preview(MachineSpec own, String serverConfig) {
+        run.say(
+                "%s would run a server%s%s, with this %s:\n%sNothing was changed (--dry-run)."
+                        .formatted(
+                                own.name(),
+                                own.agent() ? " and a node" : "",
+                                from == null ? "" : " with the data of " + from,
+                                MachineFiles.SYSTEM.serverConfig(),
+                                serverConfig.indent(2)));
+        return new DryRunReport(true, own.name(), own.address(), serverConfig);
     }
 }

@@ -42,10 +42,26 @@ public final class Init {
      */
     public JoinCommands run(Optional<Duration> tokenLifetime)
             throws IOException, InterruptedException {
-        var record =
-                new InstallRecord(
-                        "init", spec.options() + restore.map(Restore::option).orElse(""), "");
-        boolean _ = record.isNew(machine.files());
+        return installOrUndo(record(), check(), tokenLifetime);
+    }
+
+    /**
+     * Checks the machine, changes nothing, and returns the configuration that its server would
+     * have.
+     */
+    public String plan() throws IOException, InterruptedException {
+        ServerSettings settings = check();
+        Path existing = machine.files().serverConfig();
+        return Files.exists(existing) ? Files.readString(existing) : settings.text();
+    }
+
+    private InstallRecord record() {
+        return new InstallRecord(
+                "init", spec.options() + restore.map(Restore::option).orElse(""), "");
+    }
+
+    private ServerSettings check() throws IOException, InterruptedException {
+        boolean _ = record().isNew(machine.files());
         IpRange subnet = MachineAddress.subnet(spec.ip());
         var settings =
                 ServerSettings.first(
@@ -61,7 +77,7 @@ public final class Init {
         // The CA does not exist yet, and the checks do not depend on its hash.
         machine.check(Optional.of(planned), agent(planned, new CaHash("0".repeat(64))))
                 .requirePassed();
-        return installOrUndo(record, settings, tokenLifetime);
+        return settings;
     }
 
     JoinCommands installOrUndo(

@@ -51,6 +51,12 @@ record InstallRecord(String command, String options, String caHash) {
                                             files.etc())
                             + (options.contains("--tls-san ")
                                     ? ". To add a certificate name, run `trireme config set tls-san=NAME`"
+                                    : "")
+                            + (options.contains(HaPreset.SETTING)
+                                            && !found.options.contains(HaPreset.SETTING)
+                                    ? ". For what --ha sets, run `trireme config set "
+                                            + HaPreset.SETTING
+                                            + "`; `trireme status` then shows what the next HA level needs"
                                     : ""));
         }
         return false;

@@ -67,12 +67,7 @@ final class ServerSettings {
     static ServerSettings first(
             MachineFiles files, MachineSpec machine, IpRange subnet, String clusterId) {
         var settings = new ServerSettings(files, machine, Map.of(), API_PORT);
-        boolean v4 = machine.ip().isV4();
-        settings.keys.put("cluster-id", clusterId);
-        settings.keys.put("service-cidr", v4 ? "10.96.0.0/16" : "fd00:10:96::/112");
-        settings.keys.put("cluster-cidr", v4 ? "10.244.0.0/16" : "fd00:10:244::/56");
-        settings.keys.put("kubelet-preferred-address-types", List.of("InternalIP"));
-        settings.keys.putAll(machine.settings());
+        settings.putClusterKeys(machine, clusterId);
         settings.requireOutside(subnet);
         // Nodes may be in other subnets of the same private network.
         var nodes =
@@ -87,6 +82,22 @@ final class ServerSettings {
                         .map(IpRange::toString)
                         .toList());
         return settings;
+    }
+
+    /** The operator's choices without those that depend on the machine's network, for checks. */
+    static ServerSettings chosen(MachineSpec machine) {
+        var settings = new ServerSettings(MachineFiles.SYSTEM, machine, Map.of(), API_PORT);
+        settings.putClusterKeys(machine, "unused");
+        return settings;
+    }
+
+    private void putClusterKeys(MachineSpec machine, String clusterId) {
+        boolean v4 = machine.ip().isV4();
+        keys.put("cluster-id", clusterId);
+        keys.put("service-cidr", v4 ? "10.96.0.0/16" : "fd00:10:96::/112");
+        keys.put("cluster-cidr", v4 ? "10.244.0.0/16" : "fd00:10:244::/56");
+        keys.put("kubelet-preferred-address-types", List.of("InternalIP"));
+        keys.putAll(machine.settings());
     }
 
     /** The settings of a server that waits to be added. */
