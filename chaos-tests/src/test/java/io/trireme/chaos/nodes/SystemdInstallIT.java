@@ -123,8 +123,14 @@ final class SystemdInstallIT {
     }
 
     static void initAndJoin(SystemdMachines machines) throws Exception {
+        var _ = initAndJoin(machines, "trireme init", OPTIONS);
+    }
+
+    /** Returns the command line with which the other servers have joined. */
+    static String initAndJoin(SystemdMachines machines, String init, String options)
+            throws Exception {
         String join =
-                machines.type(FIRST, "trireme init" + OPTIONS)
+                machines.type(FIRST, init + options)
                         .requireSuccess()
                         .out()
                         .lines()
@@ -134,7 +140,8 @@ final class SystemdInstallIT {
                         .orElseThrow();
         atOnce(
                 List.of(SECOND, THIRD),
-                machine -> machines.type(machine, join + OPTIONS).requireSuccess());
+                machine -> machines.type(machine, join + options).requireSuccess());
+        return join + options;
     }
 
     @AfterAll

@@ -180,6 +180,11 @@ final class SystemdMachines implements AutoCloseable {
         return enter(machine).start(asRoot(commandLine));
     }
 
+    /** The shell words that run their next argument like {@link #type}, during this boot. */
+    String remoteShell(String machine) {
+        return String.join(" ", enter(machine).prefix()) + " " + String.join(" ", asRoot(""));
+    }
+
     /** Runs the host's programs on the machines' network. */
     Programs onLan() {
         return Programs.inNetworkOf(lan.pid());

@@ -1,0 +1,193 @@
+package io.trireme.chaos.nodes;
+
+import static io.trireme.chaos.nodes.SystemdMachines.NAMES;
+import static io.trireme.chaos.nodes.TestNamespace.await;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** {@code init --ha} and two {@code join}s, with the .deb that {@code -Dinstall.deb} names. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Timeout(value = 40, unit = TimeUnit.MINUTES)
+@Tag("systemd")
+@Tag("root")
+final class SystemdHaIT {
+    private static final String FIRST = "machine-1";
+    private static final String VIRTUAL_IP = "172.31.0.100";
+    private static final String INIT = "trireme init --ha --virtual-ip " + VIRTUAL_IP;
+    private static final Path LOGS = Path.of("target", "systemd-logs", "ha").toAbsolutePath();
+
+    /** A script with a machine's name stands in for ssh, and two files for its power switch. */
+    private static final String TARGET =
+            """
+    kubeconfig: admin.kubeconfig
+    encryption-key: encryption.key
+    image: localhost/trireme/busybox:1
+    timeout: 10m
+    machines: [{name: machine-1}, {name: machine-2}, {name: machine-3}]
+    commands:
+      kill: sh $HOST systemctl kill -s KILL trireme-server
+      start: sh $HOST systemctl start --no-block trireme-server
+      partition: sh $HOST systemctl kill -s STOP trireme-server
+      heal: sh $HOST systemctl kill -s CONT trireme-server
+      backup: sh $HOST 'trireme store backup /root/backup >&2; cat /root/backup' | cat >"$TRIREME_CHAOS_FILE"
+      kill-machine: touch $HOST.off; while [ -e $HOST.off ]; do sleep 0.2; done
+      start-machine: touch $HOST.on; while [ -e $HOST.on ]; do sleep 0.2; done
+      replace-member: sh $HOST 'trireme leave; $JOIN'
+      renew-certificates: sh $HOST trireme certificates renew
+      upgrade: sh $HOST trireme restart --servers --yes $TRIREME_CHAOS_SERVER
+      finish-upgrade: sh $HOST trireme upgrade finish
+    """
+                    .replace("$HOST", "$TRIREME_CHAOS_HOST");
+
+    @TempDir private static Path directory;
+    private static SystemdMachines machines;
+    private static String join;
+
+    @BeforeAll
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    static void initAndJoin() throws Exception {
+        machines = SystemdMachines.open();
+        var _ = SystemdInstallIT.install(machines);
+        String plan = succeed(FIRST, INIT + " --dry-run; test ! -e /etc/trireme/server.yaml");
+        assertTrue(plan.contains("costs") && plan.contains("node-failover: fast"), plan);
+        join =
+                SystemdInstallIT.initAndJoin(
+                        machines, INIT, InstallIT.NO_EVICTION + " --timeout=10m");
+    }
+
+    @AfterAll
+    static void powerOff() throws Exception {
+        if (machines != null) {
+            try (var running = machines) {
+                running.copyJournals(LOGS);
+            }
+        }
+    }
+
+    @Test
+    @Order(1)
+    void clusterReportsLevel6() {
+        await().untilAsserted(
+                        () -> {
+                            var level =
+                                    JsonMapper.shared()
+                                            .readTree(
+                                                    succeed(
+                                                            FIRST,
+                                                            "kubectl get --raw /trireme/v1/cluster"))
+                                            .required("level");
+                            assertEquals(6, level.required("reached").asInt(), level::toString);
+                        });
+    }
+
+    @Test
+    @Order(2)
+    void restartsKeepThePodReady() throws Exception {
+        Files.writeString(machines.file(FIRST, "/root/db.yaml"), SystemdInstallIT.APPLICATION);
+        succeed(
+                FIRST,
+                "kubectl apply -f /root/db.yaml; kubectl wait --for=condition=Ready --timeout=5m pod/db");
+        String state =
+                "kubectl get pod db -o 'jsonpath={.metadata.uid} {.status.conditions} {..containerID}'";
+        String before = succeed(FIRST, state);
+
+        // The agent is away for longer than the grace period and the toleration together.
+        succeed(
+                "machine-2",
+                "systemctl stop trireme-agent; sleep 12; systemctl restart trireme-agent trireme-server");
+        succeed(FIRST, "trireme restart --yes");
+
+        assertEquals(before, succeed(FIRST, state));
+        assertEquals(
+                "",
+                succeed(FIRST, "kubectl get events -o name --field-selector reason=NodeNotReady"));
+        succeed(FIRST, "kubectl delete -f /root/db.yaml");
+    }
+
+    @Test
+    @Order(3)
+    void chaosRunConfirmsLevel6() throws Exception {
+        for (String file : List.of("admin.kubeconfig", "pki/encryption.key")) {
+            Path source = machines.file(FIRST, "/etc/trireme/" + file);
+            Files.copy(source, directory.resolve(source.getFileName()));
+        }
+        for (String machine : NAMES) {
+            writeShell(machine);
+        }
+        // The first machine may be the one that is replaced, so it joins through the virtual IP.
+        String rejoin = join.replace(SystemdMachines.address(FIRST) + ":", VIRTUAL_IP + ":");
+        Path target =
+                Files.writeString(
+                        directory.resolve("target.yaml"), TARGET.replace("$JOIN", rejoin));
+        String trireme = machines.file(FIRST, "/opt/trireme/trireme").toString();
+
+        try (var run =
+                machines.onLan()
+                        .start(
+                                trireme,
+                                "chaos",
+                                "run",
+                                "--yes",
+                                "--target=" + target,
+                                "--report=" + LOGS)) {
+            await().atMost(Duration.ofMinutes(35))
+                    .until(
+                            () -> {
+                                switchPower();
+                                return !run.alive();
+                            });
+            System.out.println(run.await(TestNamespace.LIMIT).requireSuccess().describe());
+        }
+        assertEquals(
+                6,
+                JsonMapper.shared()
+                        .readTree(LOGS.resolve("report.json"))
+                        .required("levelReached")
+                        .asInt());
+    }
+
+    private static void switchPower() throws IOException, InterruptedException {
+        for (String machine : NAMES) {
+            Path off = directory.resolve(machine + ".off");
+            Path on = directory.resolve(machine + ".on");
+            if (Files.exists(off)) {
+                machines.cutPower(machine);
+                Files.delete(off);
+            } else if (Files.exists(on)) {
+                machines.bootWithFailures(machine);
+                writeShell(machine);
+                Files.delete(on);
+            }
+        }
+    }
+
+    private static void writeShell(String machine) throws IOException {
+        Files.writeString(
+                directory.resolve(machine), "exec " + machines.remoteShell(machine) + "\"$*\"\n");
+    }
+
+    private static String succeed(String machine, String commandLine)
+            throws IOException, InterruptedException {
+        return machines.type(machine, commandLine).requireSuccess().out().strip();
+    }
+}
