@@ -111,7 +111,16 @@ public final class ApiClient {
         if (body.length > 0) {
             callHeaders.put("content-type", contentType);
         }
-        var response = call(new ApiCall(method, pathAndQuery, callHeaders, body));
+        return send(new ApiCall(method, pathAndQuery, callHeaders, body));
+    }
+
+    /**
+     * Like {@link #call}, but returns the body of a successful response.
+     *
+     * @throws ApiClientException for any other response
+     */
+    public byte[] send(ApiCall call) throws InterruptedException {
+        var response = call(call);
         if (!response.success()) {
             throw new ApiClientException(
                     StatusReader.read(response.status(), response.headers(), response.body()));

@@ -5,6 +5,7 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.node.linux.CommandException;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -21,6 +22,7 @@ final class ErrorMessages {
         return switch (exception) {
             case ConfigException wrong -> wrong.getMessage();
             case RejectedException rejected -> rejected.getMessage();
+            case UncheckedIOException wrapped -> of(wrapped.getCause());
             case CommandException failed -> failed.getMessage();
             case AccessDeniedException denied ->
                     denied.getFile()

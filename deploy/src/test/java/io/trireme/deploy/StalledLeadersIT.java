@@ -11,6 +11,7 @@ import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
+import io.trireme.deploy.address.Membership;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.status.ClusterStatus;
 import io.trireme.deploy.status.StatusReader;
@@ -67,7 +68,10 @@ final class StalledLeadersIT {
         var address = URI.create("https://" + config.ownApi());
         try (var _ = ControlPlane.open(config, InstantSource.system(), new SecureRandom());
                 var api = new HttpTransport(HttpTransportConfig.of(List.of(address), tls));
-                var status = StatusReader.of(config, tls)) {
+                var status =
+                        StatusReader.of(
+                                Membership.discovery(config, tls, StatusReader.TIMEOUT),
+                                StatusReader.TIMEOUT)) {
             eventually()
                     .until(
                             () ->

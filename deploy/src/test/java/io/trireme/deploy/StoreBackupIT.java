@@ -47,7 +47,7 @@ final class StoreBackupIT {
     private final CommandRun command = new CommandRun();
 
     @Test
-    void aBackupOfARunningClusterIsRestoredIntoANewOne() throws IOException {
+    void aBackupOfAClusterTargetIsRestoredIntoANewOne() throws IOException {
         Path old = folder.resolve("old");
         Path file = folder.resolve("backup");
         LocalCluster.forThisProcess(old, 1);

@@ -13,59 +13,96 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The current context of a kubeconfig file. Relative paths start at the file's directory. A mistake
+ * One context of kubeconfig files. Relative paths start at the directory of their file. A mistake
  * in the content is an IllegalArgumentException.
  */
 public final class KubeconfigContext {
-    private final Path file;
-    private final JsonNode context;
-    private final JsonNode cluster;
-    private final JsonNode user;
+    private final String name;
+    private final Entry context;
+    private final Entry cluster;
+    private final Entry user;
+
+    /** A part of a file. */
+    private record Entry(Path file, JsonNode fields) {
+        String text(String field) {
+            return fields.path(field).asString("").strip();
+        }
+    }
 
     /** A client's certificate chain and private key. */
     public record Identity(List<X509Certificate> chain, PrivateKey key) {}
 
-    private KubeconfigContext(Path file, JsonNode root) {
-        this.file = file;
+    private KubeconfigContext(List<Entry> files, Optional<String> chosen) {
         // Without a current context, client-go uses the cluster and the user that have no name.
-        String current = text(root, "current-context");
-        this.context = named(root, "context", current);
-        this.cluster = named(root, "cluster", text(context, "cluster"));
+        this.name =
+                chosen.or(
+                                () ->
+                                        files.stream()
+                                                .map(file -> file.text("current-context"))
+                                                .filter(current -> !current.isEmpty())
+                                                .findFirst())
+                        .orElse("");
+        this.context = named(files, "context", name);
+        this.cluster = named(files, "cluster", context.text("cluster"));
         if (server().isEmpty()) {
             throw new IllegalArgumentException(
-                    current.isEmpty() ? "current-context is not set" : "the cluster has no server");
+                    name.isEmpty() ? "current-context is not set" : "the cluster has no server");
         }
-        this.user = named(root, "user", text(context, "user"));
+        this.user = named(files, "user", context.text("user"));
     }
 
     public static KubeconfigContext read(Path file) throws IOException {
-        try {
-            return new KubeconfigContext(
-                    file, YamlTrees.parseFile(Files.readAllBytes(file)).value());
-        } catch (ApiStatusException e) {
-            throw new IllegalArgumentException(e.getMessage(), e);
+        return read(List.of(file), Optional.empty());
+    }
+
+    /**
+     * Merges files as kubectl does: the first that defines a name, or the current context, wins.
+     *
+     * @param context empty for the current one
+     */
+    public static KubeconfigContext read(List<Path> files, Optional<String> context)
+            throws IOException {
+        var roots = new ArrayList<Entry>();
+        for (Path file : files) {
+            try {
+                roots.add(new Entry(file, YamlTrees.parseFile(Files.readAllBytes(file)).value()));
+            } catch (ApiStatusException e) {
+                throw new IllegalArgumentException(
+                        (files.size() > 1 ? file + ": " : "") + e.getMessage(), e);
+            }
         }
+        return new KubeconfigContext(roots, context);
+    }
+
+    public String name() {
+        return name;
     }
 
     public JsonNode cluster() {
-        return cluster;
+        return cluster.fields();
     }
 
     public JsonNode user() {
-        return user;
+        return user.fields();
+    }
+
+    /** The file that defines the user. */
+    public Path userFile() {
+        return user.file();
     }
 
     public String server() {
-        return text(cluster, "server");
+        return cluster.text("server");
     }
 
     public Optional<String> findNamespace() {
-        return Optional.of(text(context, "namespace")).filter(name -> !name.isEmpty());
+        return Optional.of(context.text("namespace")).filter(name -> !name.isEmpty());
     }
 
     /** The CA bundle, as PEM. */
@@ -87,37 +124,35 @@ public final class KubeconfigContext {
     /** Reads a token file on each call, so that it can be rotated. */
     public Optional<String> findToken() throws IOException {
         String token =
-                findFile(user, "tokenFile").map(TextFiles::decode).orElse(text(user, "token"));
+                findFile(user, "tokenFile").map(TextFiles::decode).orElse(user.text("token"));
         return token.isBlank() ? Optional.empty() : Optional.of(token.strip());
     }
 
-    private Optional<byte[]> inlineOrFile(JsonNode entry, String field) throws IOException {
-        String data = text(entry, field + "-data");
+    private Optional<byte[]> inlineOrFile(Entry entry, String field) throws IOException {
+        String data = entry.text(field + "-data");
         return data.isEmpty()
                 ? findFile(entry, field)
                 : Optional.of(Base64.getMimeDecoder().decode(data));
     }
 
-    private Optional<byte[]> findFile(JsonNode entry, String field) throws IOException {
-        String path = text(entry, field);
+    private Optional<byte[]> findFile(Entry entry, String field) throws IOException {
+        String path = entry.text(field);
         return path.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Files.readAllBytes(file.resolveSibling(path)));
+                : Optional.of(Files.readAllBytes(entry.file().resolveSibling(path)));
     }
 
-    private static JsonNode named(JsonNode root, String kind, String name) {
-        for (var entry : root.path(kind + "s")) {
-            if (text(entry, "name").equals(name)) {
-                return entry.path(kind);
+    private static Entry named(List<Entry> files, String kind, String name) {
+        for (Entry root : files) {
+            for (var entry : root.fields().path(kind + "s")) {
+                if (entry.path("name").asString("").strip().equals(name)) {
+                    return new Entry(root.file(), entry.path(kind));
+                }
             }
         }
         if (name.isEmpty()) {
-            return MissingNode.getInstance();
+            return new Entry(files.getFirst().file(), MissingNode.getInstance());
         }
         throw new IllegalArgumentException(kind + " \"" + name + "\" is not defined");
-    }
-
-    private static String text(JsonNode entry, String field) {
-        return entry.path(field).asString("").strip();
     }
 }

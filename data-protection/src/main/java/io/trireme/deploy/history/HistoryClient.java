@@ -5,13 +5,10 @@ import io.trireme.api.status.ApiStatus;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
-import io.trireme.client.ApiResponse;
 import io.trireme.client.ApiTransport;
 import io.trireme.client.ApiUnreachableException;
-import io.trireme.client.http.HttpTransport;
-import io.trireme.client.http.HttpTransportConfig;
-import io.trireme.client.json.StatusReader;
-import io.trireme.deploy.pki.ApiAccess;
+import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.admin.Endpoint;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -21,7 +18,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -35,18 +31,13 @@ public final class HistoryClient implements AutoCloseable {
     private static final Duration CALL_LIMIT = Duration.ofSeconds(70);
 
     private final ApiTransport transport;
-    private final Optional<String> token;
 
-    public HistoryClient(ApiTransport transport, Optional<String> token) {
+    public HistoryClient(ApiTransport transport) {
         this.transport = transport;
-        this.token = token;
     }
 
-    public static HistoryClient open(ApiAccess access) {
-        var config =
-                HttpTransportConfig.of(List.of(access.server()), access.tls())
-                        .withLimits(Duration.ofSeconds(5), CALL_LIMIT, CALL_LIMIT);
-        return new HistoryClient(new HttpTransport(config), access.token());
+    public static HistoryClient open(Endpoint endpoint) {
+        return new HistoryClient(new AdminClient(endpoint, CALL_LIMIT));
     }
 
     public ObjectHistory versions(HistoryQuery query, boolean showSecrets)
@@ -142,25 +133,11 @@ public final class HistoryClient implements AutoCloseable {
      * @throws ApiClientException also if no response arrives, then with the code 504
      */
     private JsonNode send(ApiCall call) throws InterruptedException {
-        ApiResponse response;
         try {
-            response =
-                    new ApiClient(transport)
-                            .call(
-                                    token.map(
-                                                    one ->
-                                                            call.withHeader(
-                                                                    "authorization",
-                                                                    "Bearer " + one))
-                                            .orElse(call));
+            return Json.parse(new ApiClient(transport).send(call));
         } catch (ApiUnreachableException e) {
             throw new ApiClientException(ApiStatus.bare(504, "Timeout", e.getMessage()));
         }
-        if (!response.success()) {
-            throw new ApiClientException(
-                    StatusReader.read(response.status(), response.headers(), response.body()));
-        }
-        return Json.parse(response.body());
     }
 
     @Override

@@ -26,7 +26,6 @@ import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -94,7 +93,7 @@ final class UndeleteTest {
                         true);
         var undelete =
                 new Undelete(
-                        new HistoryClient(new Api(), Optional.empty()),
+                        new HistoryClient(new Api()),
                         plan,
                         new PrintWriter(out),
                         Duration.ofMinutes(1));

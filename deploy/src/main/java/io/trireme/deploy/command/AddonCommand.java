@@ -35,7 +35,7 @@ public final class AddonCommand implements Runnable {
             "also delete CRDs, namespaces, claims and volumes, with all that they hold";
 
     @Spec private CommandSpec spec;
-    @Mixin private RunningCluster cluster;
+    @Mixin private ClusterTarget cluster;
 
     @Override
     public void run() {
@@ -92,7 +92,7 @@ public final class AddonCommand implements Runnable {
             mixinStandardHelpOptions = true)
     void list(@Mixin ReportFormat output) throws IOException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
-        try (var client = cluster.jsonClient()) {
+        try (var client = cluster.client()) {
             var listing =
                     OperationWatch.retry(
                             () -> client.get(AddonRoutes.ADDONS, AddonRoutes.Listing.class));

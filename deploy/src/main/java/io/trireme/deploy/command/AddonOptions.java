@@ -7,7 +7,7 @@ import io.trireme.deploy.addons.AddonStatus.Finding;
 import io.trireme.deploy.addons.AddonStatus.Phase;
 import io.trireme.deploy.addons.Change;
 import io.trireme.deploy.addons.IngressAddon;
-import io.trireme.deploy.operations.JsonClient;
+import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.status.StatusTable;
 
 import picocli.CommandLine.Mixin;
@@ -58,8 +58,8 @@ final class AddonOptions {
     private record Report(Change.Plan plan, Optional<AddonStatus> addon) {}
 
     /** Prints the plan, asks, stores the change and waits for it. Returns the exit code. */
-    int run(RunningCluster cluster, Change change) throws IOException, InterruptedException {
-        try (JsonClient client = cluster.jsonClient()) {
+    int run(ClusterTarget cluster, Change change) throws IOException, InterruptedException {
+        try (AdminClient client = cluster.client()) {
             Change.Plan plan = plan(client, change);
             print(change, plan);
             if (dryRun) {
@@ -83,13 +83,13 @@ final class AddonOptions {
         }
     }
 
-    static Change.Plan plan(JsonClient client, Change change)
+    static Change.Plan plan(AdminClient client, Change change)
             throws IOException, InterruptedException {
         return OperationWatch.retry(() -> client.post(AddonRoutes.PLAN, change, Change.Plan.class));
     }
 
     /** Returns the add-on's new version. */
-    static String submit(JsonClient client, Change change, Change.Plan plan)
+    static String submit(AdminClient client, Change change, Change.Plan plan)
             throws IOException, InterruptedException {
         var submission =
                 new Change.Submission(change, plan.version(), UUID.randomUUID().toString());
@@ -126,7 +126,7 @@ final class AddonOptions {
     }
 
     /** Prints new findings until the add-on is healthy, failed or gone, or the time is up. */
-    private Optional<AddonStatus> follow(JsonClient client, Change change, String version)
+    private Optional<AddonStatus> follow(AdminClient client, Change change, String version)
             throws IOException, InterruptedException {
         long start = System.nanoTime();
         List<Finding> printed = List.of();
@@ -155,7 +155,7 @@ final class AddonOptions {
         }
     }
 
-    private static Optional<AddonStatus> find(JsonClient client, Change change)
+    private static Optional<AddonStatus> find(AdminClient client, Change change)
             throws IOException, InterruptedException {
         return OperationWatch.retry(() -> client.get(AddonRoutes.ADDONS, Listing.class))
                 .addons()
@@ -164,7 +164,7 @@ final class AddonOptions {
                 .findFirst();
     }
 
-    private int conclude(JsonClient client, Change change, Optional<AddonStatus> last)
+    private int conclude(AdminClient client, Change change, Optional<AddonStatus> last)
             throws IOException, InterruptedException {
         String addon = "The add-on " + change.name();
         if (last.isEmpty()) {

@@ -41,7 +41,7 @@ public final class ArchiveCommand implements Runnable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Spec private CommandSpec spec;
-    @Mixin private RunningCluster cluster;
+    @Mixin private ClusterTarget cluster;
 
     @Override
     public void run() {

@@ -26,7 +26,7 @@ import java.util.Optional;
         mixinStandardHelpOptions = true)
 public final class BackupCommand implements Runnable {
     @Spec private CommandSpec spec;
-    @Mixin private RunningCluster cluster;
+    @Mixin private ClusterTarget cluster;
 
     @Override
     public void run() {

@@ -2,12 +2,12 @@ package io.trireme.deploy.command;
 
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.pki.ApiAccess;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** A kubeconfig whose user has a client certificate, as {@code trireme kubeconfig} prints. */
 final class CertificateKubeconfig {
@@ -18,17 +18,19 @@ final class CertificateKubeconfig {
      *
      * @throws ConfigException naming the file and the fault in it
      */
-    static HttpTransportConfig read(Path file) throws IOException {
+    static HttpTransportConfig read(Path file) throws IOException, InterruptedException {
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
             throw new ConfigException("cannot read the kubeconfig " + file);
         }
         try {
-            var access = ApiAccess.ofKubeconfig(file);
-            if (access.token().isPresent()) {
+            var named = NamedKubeconfig.read(List.of(file), Optional.empty());
+            var access = named.endpoint();
+            if (named.context().findIdentity().isEmpty()
+                    || !access.authenticate().headers().isEmpty()) {
                 throw new ConfigException(
                         file + ": the user needs a client certificate, not a token");
             }
-            return HttpTransportConfig.of(List.of(access.server()), access.tls());
+            return HttpTransportConfig.of(access.servers(), access.authenticate().tls());
         } catch (ConfigException e) {
             throw new ConfigException(e.getMessage() + "; create it with `trireme kubeconfig`", e);
         }

@@ -32,7 +32,7 @@ import java.util.Optional;
         mixinStandardHelpOptions = true)
 public final class CertificatesCommand implements Runnable {
     @Spec private CommandSpec spec;
-    @Mixin private RunningCluster cluster;
+    @Mixin private ClusterTarget cluster;
 
     /**
      * One certificate in the report.
@@ -50,7 +50,7 @@ public final class CertificatesCommand implements Runnable {
         }
     }
 
-    RunningCluster cluster() {
+    ClusterTarget cluster() {
         return cluster;
     }
 

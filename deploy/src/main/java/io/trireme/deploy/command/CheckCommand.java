@@ -3,10 +3,8 @@ package io.trireme.deploy.command;
 import io.trireme.deploy.check.CheckReport;
 import io.trireme.deploy.check.ClusterCheck;
 import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.install.Machine;
 import io.trireme.deploy.install.MachineCheck;
-import io.trireme.deploy.pki.ApiAccess;
 import io.trireme.node.agent.AgentConfigException;
 
 import picocli.CommandLine.Command;
@@ -22,7 +20,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /** Tests the cluster's nodes with real pods. */
@@ -38,7 +35,7 @@ public final class CheckCommand implements Callable<Integer> {
     private static final Duration TIMEOUT_MAX = Duration.ofMinutes(30);
 
     @Spec private CommandSpec spec;
-    @Mixin private RunningCluster cluster;
+    @Mixin private ClusterTarget cluster;
     @Mixin private ReportFormat format;
 
     @Option(
@@ -63,7 +60,7 @@ public final class CheckCommand implements Callable<Integer> {
         CheckReport report =
                 nodes.isEmpty() && cluster.isWorker()
                         ? checkWorker(check)
-                        : check.asAdmin(admin(), nodes);
+                        : check.asAdmin(cluster.endpoint(), nodes);
         var out = spec.commandLine().getOut();
         if (format.isJson()) {
             format.print(out, report);
@@ -82,15 +79,6 @@ public final class CheckCommand implements Callable<Integer> {
         } catch (AgentConfigException e) {
             throw new ConfigException(e.getMessage(), e);
         }
-    }
-
-    private ApiAccess admin() throws IOException {
-        Optional<ServerConfig> server = cluster.server();
-        if (server.isPresent()) {
-            return MachineCheck.adminOf(server.get());
-        }
-        var local = cluster.local();
-        return ApiAccess.of(local.layout().balancer(), local.admin());
     }
 
     private void progress(String line) {

@@ -3,19 +3,16 @@ package io.trireme.deploy.command;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.DefaultCluster;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.install.MachineFiles;
 
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The options of every command that works on a local cluster. */
+/** The options of the commands that create, stop or look into a local cluster. */
 final class ClusterOptions {
     @Option(
             names = "--dir",
@@ -39,10 +36,6 @@ final class ClusterOptions {
     /** The check runs once, because the command itself may replace the CA or stop a server. */
     private boolean kubeconfigChecked;
 
-    private interface KubeconfigCheck {
-        void run(Path file) throws IOException;
-    }
-
     /** The directory that {@code --dir} names. */
     Optional<Path> named() {
         return Optional.ofNullable(folder).map(ClusterOptions::absolute);
@@ -55,30 +48,12 @@ final class ClusterOptions {
      */
     LocalCluster local() throws IOException {
         LocalCluster cluster = LocalCluster.require(place());
-        checkKubeconfig(file -> NamedKubeconfig.requireOf(file, cluster));
-        return cluster;
-    }
-
-    /**
-     * @throws ConfigException if {@code --kubeconfig} names another cluster than this server's
-     */
-    void requireKubeconfigOf(Path configuration) {
-        checkKubeconfig(
-                file ->
-                        NamedKubeconfig.requireOf(
-                                file, ServerConfig.load(configuration, List.of())));
-    }
-
-    private void checkKubeconfig(KubeconfigCheck check) {
-        if (kubeconfig != null && !kubeconfigChecked) {
-            try {
-                check.run(absolute(kubeconfig));
-            } catch (IOException | IllegalArgumentException e) {
-                throw new ConfigException(
-                        "cannot compare --kubeconfig with this machine's cluster: " + e, e);
-            }
-            kubeconfigChecked = true;
+        var own = new OwnCluster.Local(cluster);
+        if (kubeconfig != null && !kubeconfigChecked && !own.isDamagedWith(kubeconfig)) {
+            NamedKubeconfig.read(List.of(kubeconfig), Optional.empty()).requireOf(own);
         }
+        kubeconfigChecked = true;
+        return cluster;
     }
 
     /** For a command that writes the kubeconfig. The others call {@link #local}. */
@@ -97,32 +72,6 @@ final class ClusterOptions {
                 Path.of(
                         System.getProperty(
                                 "trireme.launcher", home.resolve("trireme").toString())));
-    }
-
-    boolean isGiven() {
-        return folder != null || kubeconfig != null;
-    }
-
-    private boolean isLocal() {
-        return folder != null || Files.exists(place().folder());
-    }
-
-    /** Whether this machine is a worker, and no local cluster exists or was named. */
-    boolean isWorker() {
-        boolean worker = !isLocal() && MachineFiles.SYSTEM.isWorker();
-        if (worker) {
-            checkKubeconfig(file -> NamedKubeconfig.requireOfWorker(file, MachineFiles.SYSTEM));
-        }
-        return worker;
-    }
-
-    /** The configuration of this machine's server, unless a local cluster exists or was named. */
-    Optional<Path> installedServer() {
-        if (isWorker()) {
-            throw new ConfigException("this machine is a worker; run this command on a server");
-        }
-        return Optional.of(MachineFiles.SYSTEM.serverConfig())
-                .filter(file -> !isLocal() && !Files.notExists(file));
     }
 
     private static Path absolute(Path path) {

@@ -30,7 +30,7 @@ import java.util.function.Predicate;
         mixinStandardHelpOptions = true)
 public final class ConfigCommand implements Runnable {
     @Spec private CommandSpec spec;
-    @Mixin private RunningCluster cluster;
+    @Mixin private ClusterTarget cluster;
 
     @Override
     public void run() {
@@ -128,7 +128,7 @@ public final class ConfigCommand implements Runnable {
     }
 
     private Document read() throws IOException, InterruptedException {
-        try (var json = cluster.jsonClient()) {
+        try (var json = cluster.client()) {
             return OperationWatch.retry(() -> json.get(SettingsRoute.PATH, Document.class));
         }
     }

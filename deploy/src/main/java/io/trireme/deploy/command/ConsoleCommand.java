@@ -1,33 +1,24 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.cluster.ClusterLayout;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.CommandHint;
-import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.console.ConsoleProxy;
 import io.trireme.deploy.console.ProxyAccess;
 import io.trireme.deploy.console.Upstreams;
-import io.trireme.deploy.install.MachineFiles;
-import io.trireme.deploy.pki.ApiAccess;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 
 /** Serves the console on loopback with a kubeconfig's credentials, until it is interrupted. */
 @Command(
@@ -41,20 +32,7 @@ import java.util.stream.Stream;
 public final class ConsoleCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
-    @Option(
-            names = "--kubeconfig",
-            paramLabel = "FILE",
-            description =
-                    "use this kubeconfig's current context (default: the first that exists of"
-                            + " KUBECONFIG, the local cluster, /etc/trireme/admin.kubeconfig and"
-                            + " ~/.kube/config)")
-    private Optional<Path> kubeconfig = Optional.empty();
-
-    @Option(
-            names = "--dir",
-            paramLabel = "DIR",
-            description = "use the local cluster in this directory")
-    private Optional<Path> directory = Optional.empty();
+    @Mixin private ClusterTarget cluster;
 
     @Option(
             names = "--server",
@@ -81,9 +59,7 @@ public final class ConsoleCommand implements Callable<Integer> {
         if (port < 0 || port > 65_535) {
             throw wrongUse("--port must be from 0 to 65535, not " + port);
         }
-        if (kubeconfig.isPresent() && directory.isPresent()) {
-            throw wrongUse("give --dir or --kubeconfig, not both");
-        }
+
         var upstreams = upstreams();
         upstreams.connect();
         var access = new ProxyAccess(new SecureRandom(), requireCode);
@@ -110,56 +86,11 @@ public final class ConsoleCommand implements Callable<Integer> {
                     Upstreams.findAddress(server)
                             .orElseThrow(() -> wrongUse("--server must be https://HOST:PORT")));
         }
-        var place = ClusterOptions.place(directory, Optional.empty());
-        Optional<Path> named = directory.isPresent() ? Optional.empty() : namedKubeconfig();
-        if (directory.isPresent() || (named.isEmpty() && hasCluster(place))) {
-            var local = LocalCluster.require(place);
-            return ofLocal(local, ApiAccess.of(local.layout().balancer(), local.admin()), others);
-        }
-        Path file = named.orElseGet(ConsoleCommand::usualKubeconfig);
-        var access = ApiAccess.ofKubeconfig(file);
-        // `up` suggests a KUBECONFIG that names its own cluster.
-        if (hasCluster(place)) {
-            var local = LocalCluster.require(place);
-            if (access.server().equals(URI.create("https://" + local.layout().balancer()))) {
-                return ofLocal(local, access, others);
-            }
-        }
-        return new Upstreams(access, others, true);
-    }
-
-    /** With real nodes, the addresses that servers report exist only in the cluster's network. */
-    private static Upstreams ofLocal(LocalCluster local, ApiAccess access, List<URI> others) {
-        var own = local.layout().servers().stream().map(one -> URI.create("https://" + one.api()));
-        return new Upstreams(access, Stream.concat(own, others.stream()).toList(), false);
-    }
-
-    private static boolean hasCluster(LocalCluster.Place place) throws IOException {
-        return Files.isReadable(place.folder()) && ClusterLayout.find(place.folder()).isPresent();
-    }
-
-    private Optional<Path> namedKubeconfig() {
-        List<Path> listed =
-                Stream.of(System.getenv().getOrDefault("KUBECONFIG", "").split(File.pathSeparator))
-                        .filter(name -> !name.isBlank())
-                        .map(Path::of)
-                        .toList();
-        return kubeconfig
-                .or(() -> listed.stream().filter(Files::exists).findFirst())
-                .or(() -> listed.stream().findFirst());
-    }
-
-    private static Path usualKubeconfig() {
-        return Stream.of(
-                        MachineFiles.SYSTEM.adminKubeconfig(),
-                        Path.of(System.getProperty("user.home"), ".kube", "config"))
-                .filter(Files::isReadable)
-                .findFirst()
-                .orElseThrow(
-                        () ->
-                                new ConfigException(
-                                        "no cluster was found; give --kubeconfig, or create one with: "
-                                                + CommandHint.of("up")));
+        cluster.preferKubeconfig();
+        // With real nodes, the addresses that servers report exist only in the cluster's network.
+        Optional<OwnCluster> local = cluster.findOwn().filter(OwnCluster.Local.class::isInstance);
+        local.ifPresent(own -> own.advertised().forEach(api -> others.add(api.url())));
+        return new Upstreams(cluster.endpoint(), others, local.isEmpty());
     }
 
     private void openBrowser(URI url) {

@@ -1,7 +1,6 @@
 package io.trireme.deploy.command;
 
-import io.trireme.client.ApiResponse;
-import io.trireme.deploy.pki.ApiAccess;
+import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.scheduling.ExplainRoute;
 import io.trireme.deploy.scheduling.ExplanationText;
 import io.trireme.deploy.scheduling.NodeLoss;
@@ -16,11 +15,11 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -38,6 +37,7 @@ import java.util.concurrent.Callable;
 public final class ExplainCommand implements Callable<Integer> {
     private static final Set<String> POD_KINDS = Set.of("pod", "pods", "po");
     private static final Set<String> NODE_KINDS = Set.of("node", "nodes", "no");
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     /** How the explanation is printed. */
@@ -74,7 +74,7 @@ public final class ExplainCommand implements Callable<Integer> {
                     "how many of the most promising nodes to show, 0 for all (default: ${DEFAULT-VALUE})")
     private int limit = ExplainRoute.LIMIT_DEFAULT;
 
-    @Mixin private CallerOptions caller;
+    @Mixin private ClusterTarget cluster;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -84,14 +84,15 @@ public final class ExplainCommand implements Callable<Integer> {
         if (limit < 0) {
             throw new ParameterException(spec.commandLine(), "--limit must not be negative");
         }
-        ApiAccess access = caller.access();
-        ApiResponse response =
-                access.get(
-                        node
-                                ? ExplainRoute.nodeTarget(name)
-                                : ExplainRoute.target(
-                                        namespace.orElse(access.namespace()), name, limit));
-        JsonNode document = document(response);
+
+        String path =
+                node
+                        ? ExplainRoute.nodeTarget(name)
+                        : ExplainRoute.target(namespace.orElse(cluster.namespace()), name, limit);
+        JsonNode document;
+        try (var client = new AdminClient(cluster.endpoint(), TIMEOUT)) {
+            document = client.get(path, JsonNode.class);
+        }
         var out = spec.commandLine().getOut();
         out.print(
                 switch (output) {
@@ -116,19 +117,5 @@ public final class ExplainCommand implements Callable<Integer> {
                     "expected pod NAME or node NAME, not \"" + String.join(" ", target) + '"');
         }
         return List.of(words);
-    }
-
-    private static JsonNode document(ApiResponse response) throws IOException {
-        String status = "the server responded with status " + response.status();
-        JsonNode document;
-        try {
-            document = JSON.readTree(response.body());
-        } catch (JacksonException e) {
-            throw new IOException(status + ", and not with JSON", e);
-        }
-        if (!response.success()) {
-            throw new IOException(document.path("message").asString(status));
-        }
-        return document;
     }
 }

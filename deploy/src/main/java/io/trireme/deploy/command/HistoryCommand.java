@@ -7,7 +7,6 @@ import io.trireme.deploy.history.HistoryClient;
 import io.trireme.deploy.history.HistoryQuery;
 import io.trireme.deploy.history.HistoryText;
 import io.trireme.deploy.history.ObjectHistory;
-import io.trireme.deploy.pki.ApiAccess;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -77,7 +76,7 @@ public final class HistoryCommand implements Callable<Integer> {
     private boolean showSecrets;
 
     @Mixin private ReportFormat output;
-    @Mixin private CallerOptions caller;
+    @Mixin private ClusterTarget cluster;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -97,17 +96,17 @@ public final class HistoryCommand implements Callable<Integer> {
         }
         ZoneId zone = ZoneId.systemDefault();
         Instant start = since.map(text -> parseSince(text, zone)).orElse(Instant.EPOCH);
-        ApiAccess access = caller.access();
+
         var query =
                 new HistoryQuery(
                         object.kind(),
-                        namespace.orElse(list ? "" : access.namespace()),
+                        namespace.orElse(list ? "" : cluster.namespace()),
                         object.name(),
                         start,
                         deleted,
                         all,
                         limit);
-        try (var client = HistoryClient.open(access)) {
+        try (var client = HistoryClient.open(cluster.endpoint())) {
             if (list) {
                 ChangeList changes = client.list(query);
                 print(changes, HistoryText.of(changes, start, zone));

@@ -1,19 +1,17 @@
 package io.trireme.deploy.command;
 
-import io.trireme.client.http.HttpTransportConfig;
-import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.addons.Addons;
 import io.trireme.deploy.addons.Change;
 import io.trireme.deploy.addons.ManifestFiles;
+import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.admin.ClientErrorException;
+import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.operations.JsonClient;
-import io.trireme.deploy.pki.ClusterPki;
 
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -46,7 +44,7 @@ final class InitAddons {
     }
 
     void submit(Path serverConfig, Consumer<String> say) throws IOException, InterruptedException {
-        try (var client = new JsonClient(() -> connection(serverConfig))) {
+        try (var client = new AdminClient(() -> connection(serverConfig))) {
             for (Change change : changes.values()) {
                 try {
                     Change.Plan plan = OperationWatch.retry(() -> plan(client, change));
@@ -73,20 +71,17 @@ final class InitAddons {
     /**
      * A rejection is repeated too, because a new cluster raises its version just after its start.
      */
-    private static Change.Plan plan(JsonClient client, Change change)
+    private static Change.Plan plan(AdminClient client, Change change)
             throws IOException, InterruptedException {
         try {
             return AddonOptions.plan(client, change);
-        } catch (JsonClient.RejectedException e) {
+        } catch (ClientErrorException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
-    private static HttpTransportConfig connection(Path serverConfig) {
+    private static Endpoint connection(Path serverConfig) {
         ServerConfig server = ServerConfig.load(serverConfig, List.of());
-        var admin = ClusterPki.admin(server.pkiDir());
-        return HttpTransportConfig.of(
-                List.of(URI.create("https://" + server.apiBind().reachedHere())),
-                TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key()));
+        return Endpoint.asAdmin(server.apiBind().reachedHere(), server.pkiDir());
     }
 }

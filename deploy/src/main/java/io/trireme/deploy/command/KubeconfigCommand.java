@@ -69,7 +69,7 @@ public final class KubeconfigCommand implements Callable<Integer> {
                     "the address in the kubeconfig, such as a load balancer's (default: the virtual IP, or this server's)")
     private String server;
 
-    @Mixin private RunningCluster cluster;
+    @Mixin private ClusterTarget cluster;
 
     @Override
     public Integer call() throws IOException {
@@ -81,17 +81,16 @@ public final class KubeconfigCommand implements Callable<Integer> {
         }
         Duration lifetime =
                 ttl == null ? LIFETIME_DEFAULT : Lifetime.parse(spec, ttl).orElse(UNLIMITED);
-        var endpoint = AdminEndpoint.of(cluster);
+        var own = cluster.own();
         var subject =
                 user == null
                         ? Subject.client("kubernetes-admin", "system:masters")
                         : Subject.client(user, groups.toArray(String[]::new));
         var issued =
                 UserCertificate.issue(
-                        endpoint.pkiDir(), subject, InstantSource.system().instant(), lifetime);
+                        own.pkiDir(), subject, InstantSource.system().instant(), lifetime);
         var kubeconfig =
-                new KubeconfigText(
-                        "https://" + address(endpoint), Files.readAllBytes(endpoint.ca()));
+                new KubeconfigText("https://" + address(own), Files.readAllBytes(own.ca()));
         var out = spec.commandLine().getOut();
         out.print(
                 kubeconfig.withCertificate(
@@ -102,7 +101,7 @@ public final class KubeconfigCommand implements Callable<Integer> {
         return 0;
     }
 
-    private HostPort address(AdminEndpoint endpoint) throws IOException {
+    private HostPort address(OwnCluster own) throws IOException {
         if (server != null) {
             HostPort address = JoinCommand.parseAddress(server);
             warnUnlessCertified(address.host());
@@ -114,7 +113,7 @@ public final class KubeconfigCommand implements Callable<Integer> {
         }
         return config.get().virtualIp().ip().isPresent()
                 ? config.get().apiForClients()
-                : endpoint.advertised().getFirst();
+                : own.advertised().getFirst();
     }
 
     /** It is not an error, because another server's certificate may have the name. */

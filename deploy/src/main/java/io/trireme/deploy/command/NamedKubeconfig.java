@@ -2,104 +2,125 @@ package io.trireme.deploy.command;
 
 import io.trireme.api.io.KubeconfigContext;
 import io.trireme.api.pem.Pem;
-import io.trireme.client.ApiResponse;
-import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.client.kubeconfig.KubeconfigCredentials;
+import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.install.MachineFiles;
-import io.trireme.deploy.pki.ApiAccess;
-import io.trireme.deploy.pki.ClusterPki;
 
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
- * The {@code --kubeconfig} of a command that works only on this machine's clusters. Its current
- * context must name the cluster that the command has chosen. The CA alone does not show that,
- * because a restored cluster has the CA of its original.
+ * The context of a kubeconfig that a command was given. Its CA alone does not show which cluster it
+ * names, because a restored cluster has the CA of its original.
  *
- * @param cas empty if the file has none
+ * @param source the files, for messages
+ * @param cas empty if the context has none
  */
-record NamedKubeconfig(Path file, HostPort server, List<X509Certificate> cas) {
+record NamedKubeconfig(
+        String source, KubeconfigContext context, HostPort server, List<X509Certificate> cas) {
     private static final int HTTPS_PORT = 443;
 
-    static void requireOf(Path file, LocalCluster cluster) throws IOException {
-        // Scripts pass the options of `up` to every command, also to remove a damaged cluster.
-        if (file.equals(cluster.kubeconfig())
-                && (Files.notExists(file) || Files.notExists(cluster.admin().ca()))) {
-            return;
-        }
-        NamedKubeconfig named = read(file);
-        var layout = cluster.layout();
-        boolean same =
-                named.trusts(cluster.admin().ca())
-                        && (named.isAt(layout.balancer())
-                                || layout.servers().stream().anyMatch(one -> named.isAt(one.api()))
-                                || named.hasMember(
-                                        cluster.configuration(layout.servers().getFirst().name())));
-        if (!same) {
-            throw named.mismatch("the cluster in " + cluster.folder());
-        }
-    }
-
-    static void requireOf(Path file, ServerConfig config) throws IOException {
-        NamedKubeconfig named = read(file);
-        Stream<HostPort> own =
-                Stream.of(
-                        config.apiBind().reachedHere(),
-                        config.ownApi(),
-                        config.apiAdvertise(),
-                        config.apiForClients());
-        if (!named.trusts(config.clientCa())
-                || !(own.anyMatch(named::isAt) || named.hasMember(config))) {
-            throw named.mismatch("the cluster of the server " + config.name());
-        }
-    }
-
-    /** The CA is enough here, because a worker's commands only examine that worker. */
-    static void requireOfWorker(Path file, MachineFiles files) throws IOException {
-        NamedKubeconfig named = read(file);
-        if (!named.trusts(files.agentData().resolve("agent/ca.crt"))) {
-            throw named.mismatch("the cluster of this worker");
-        }
-    }
-
-    private static NamedKubeconfig read(Path file) {
+    static NamedKubeconfig read(List<Path> files, Optional<String> name) {
+        String source = files.stream().map(Path::toString).collect(Collectors.joining(":"));
         try {
-            var context = KubeconfigContext.read(file);
+            var context = KubeconfigContext.read(files, name);
             URI url = URI.create(context.server());
-            Optional<HostPort> server =
-                    Optional.ofNullable(url.getHost())
-                            .flatMap(
-                                    host ->
-                                            HostPort.parse(
-                                                    host
-                                                            + ":"
-                                                            + (url.getPort() < 0
-                                                                    ? HTTPS_PORT
-                                                                    : url.getPort())));
+            HostPort server =
+                    HostPort.parse(
+                                    url.getHost()
+                                            + ":"
+                                            + (url.getPort() < 0 ? HTTPS_PORT : url.getPort()))
+                            .filter(
+                                    _ ->
+                                            "https".equals(url.getScheme())
+                                                    && url.getHost() != null
+                                                    && url.getPath().length() <= 1)
+                            .orElseThrow(
+                                    () ->
+                                            new IllegalArgumentException(
+                                                    "the server must be an https:// URL without a path"));
             return new NamedKubeconfig(
-                    file,
-                    server.orElseThrow(
-                            () -> new IllegalArgumentException("its server is not a URL")),
+                    source,
+                    context,
+                    server,
                     context.findCa().map(Pem::certificates).orElse(List.of()));
         } catch (IOException | IllegalArgumentException e) {
+            throw unusable(source, e);
+        }
+    }
+
+    private static ConfigException unusable(String source, Exception cause) {
+        String reason =
+                switch (cause) {
+                    case NoSuchFileException e -> "no such file: " + e.getFile();
+                    case AccessDeniedException e -> "permission denied: " + e.getFile();
+                    default -> cause.getMessage();
+                };
+        return new ConfigException("cannot use the kubeconfig " + source + ": " + reason, cause);
+    }
+
+    String name() {
+        return "%s (context %s)".formatted(server.url(), context.name());
+    }
+
+    Endpoint endpoint() {
+        try {
+            return new Endpoint(
+                    List.of(server.url()),
+                    new KubeconfigCredentials(context, InstantSource.system()),
+                    Optional.empty());
+        } catch (IOException | IllegalArgumentException e) {
+            throw unusable(source, e);
+        }
+    }
+
+    /** Whether the user's certificate has all rights, as that in a pki-dir has. */
+    boolean isAdministrator() {
+        try {
+            return !context.user().has("as")
+                    && context.findIdentity()
+                            .map(own -> own.chain().getFirst().getSubjectX500Principal().getName())
+                            .filter(
+                                    subject ->
+                                            List.of(subject.split(","))
+                                                    .contains("O=system:masters"))
+                            .isPresent();
+        } catch (IOException | IllegalArgumentException e) {
+            throw unusable(source, e);
+        }
+    }
+
+    /** Whether the files alone show that this is the same cluster. */
+    boolean names(OwnCluster cluster) throws IOException {
+        HostPort address =
+                server.host().equals("localhost")
+                        ? new HostPort("127.0.0.1", server.port())
+                        : server;
+        return !Collections.disjoint(cluster.addresses(), List.of(server, address))
+                && trusts(cluster.ca());
+    }
+
+    void requireOf(OwnCluster cluster) throws IOException {
+        if (!names(cluster)
+                && !(trusts(cluster.ca()) && hasMember(cluster.configurations().getFirst()))) {
             throw new ConfigException(
-                    "cannot read --kubeconfig %s: %s; nothing was changed"
-                            .formatted(
-                                    file, Files.notExists(file) ? "no such file" : e.getMessage()),
-                    e);
+                    "the kubeconfig %s names the cluster at %s, whose address or CA differs from %s. Nothing was changed. Name only one cluster; a command that needs a cluster's files must run on its machine"
+                            .formatted(source, server, cluster.name()));
         }
     }
 
@@ -109,37 +130,22 @@ record NamedKubeconfig(Path file, HostPort server, List<X509Certificate> cas) {
                 || !Collections.disjoint(cas, Pem.certificates(Files.readAllBytes(ca)));
     }
 
-    private boolean isAt(HostPort address) {
-        return address.equals(server)
-                || (server.host().equals("localhost")
-                        && address.equals(new HostPort("127.0.0.1", server.port())));
-    }
-
     /** Asks an address that the configuration lacks, such as a load balancer's, for its members. */
     private boolean hasMember(ServerConfig config) throws IOException {
-        var admin = ClusterPki.admin(config.pkiDir()).require("copy the operator's admin.* there");
-        try {
-            ApiResponse response = ApiAccess.of(server, admin).get("/trireme/v1/members");
-            return JsonMapper.shared()
-                    .readTree(response.body())
+        try (var client = new AdminClient(() -> Endpoint.asAdmin(server, config.pkiDir()))) {
+            return client.get("/trireme/v1/members", JsonNode.class)
                     .path("members")
                     .valueStream()
                     .map(member -> HostPort.parse(member.path("address").asString("")))
                     .anyMatch(Optional.of(config.raftBind())::equals);
-        } catch (IOException | JacksonException e) {
+        } catch (IOException e) {
             throw new ConfigException(
-                    "cannot tell which cluster --kubeconfig %s names: %s. Nothing was changed. Omit the flag to work on the cluster of the server %s"
-                            .formatted(file, e.getMessage(), config.name()),
+                    "cannot tell which cluster the kubeconfig %s names: %s. Nothing was changed. Omit the flag to work on the cluster of the server %s"
+                            .formatted(source, e.getMessage(), config.name()),
                     e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
         }
-    }
-
-    private ConfigException mismatch(String chosen) {
-        return new ConfigException(
-                "--kubeconfig %s names the cluster at %s, whose address or CA differs from %s. Nothing was changed. This command works only on this machine's clusters: choose one with --dir, or run it on a server of the other cluster"
-                        .formatted(file, server, chosen));
     }
 }

@@ -27,7 +27,7 @@ import java.util.Optional;
         mixinStandardHelpOptions = true)
 public final class OperationCommand implements Runnable {
     @Spec private CommandSpec spec;
-    @Mixin private RunningCluster cluster;
+    @Mixin private ClusterTarget cluster;
 
     @Override
     public void run() {
@@ -39,7 +39,7 @@ public final class OperationCommand implements Runnable {
             description = "Prints the plan and the state of the current or last operation.",
             mixinStandardHelpOptions = true)
     int status(@Mixin ReportFormat output) throws IOException, InterruptedException {
-        try (var json = cluster.jsonClient()) {
+        try (var json = cluster.client()) {
             var client = new OperationsClient(json);
             Optional<OperationStatus> status = OperationWatch.retry(() -> client.find(""));
             if (output.isJson()) {
@@ -66,7 +66,7 @@ public final class OperationCommand implements Runnable {
             },
             mixinStandardHelpOptions = true)
     int watch() throws IOException, InterruptedException {
-        try (var json = cluster.jsonClient()) {
+        try (var json = cluster.client()) {
             var client = new OperationsClient(json);
             OperationStatus status =
                     OperationWatch.retry(() -> client.find(""))
@@ -80,7 +80,7 @@ public final class OperationCommand implements Runnable {
             description = "Lets the running step end, and begins no other.",
             mixinStandardHelpOptions = true)
     int pause() throws IOException, InterruptedException {
-        try (var json = cluster.jsonClient()) {
+        try (var json = cluster.client()) {
             var client = new OperationsClient(json);
             OperationStatus status = OperationWatch.retry(() -> client.control(Control.PAUSE));
             out().println("The " + status.describe());
@@ -97,7 +97,7 @@ public final class OperationCommand implements Runnable {
             description = "Continues a paused operation, and shows its progress.",
             mixinStandardHelpOptions = true)
     int resume() throws IOException, InterruptedException {
-        try (var json = cluster.jsonClient()) {
+        try (var json = cluster.client()) {
             var client = new OperationsClient(json);
             return OperationWatch.exitCode(
                     follow(client, OperationWatch.retry(() -> client.control(Control.RESUME))));
@@ -115,7 +115,7 @@ public final class OperationCommand implements Runnable {
                                     "end the operation at once and undo nothing; machines may then differ, and a step that runs may still restart its server")
                     boolean force)
             throws IOException, InterruptedException {
-        try (var json = cluster.jsonClient()) {
+        try (var json = cluster.client()) {
             var client = new OperationsClient(json);
             Control control = force ? Control.ABANDON : Control.ABORT;
             OperationStatus end =

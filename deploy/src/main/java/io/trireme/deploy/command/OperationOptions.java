@@ -1,7 +1,8 @@
 package io.trireme.deploy.command;
 
+import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.admin.ClientErrorException;
 import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.operations.JsonClient;
 import io.trireme.deploy.operations.Operations.Request;
 import io.trireme.deploy.operations.Operations.Submission;
 import io.trireme.deploy.operations.OperationsClient;
@@ -49,19 +50,19 @@ final class OperationOptions {
     }
 
     /** Prints the plan, asks, starts the operation and waits for it. Returns the exit code. */
-    int run(RunningCluster cluster, String kind, Map<String, String> parameters)
+    int run(ClusterTarget cluster, String kind, Map<String, String> parameters)
             throws IOException, InterruptedException {
         return run(cluster, kind, parameters, () -> {});
     }
 
     int run(
-            RunningCluster cluster,
+            ClusterTarget cluster,
             String kind,
             Map<String, String> parameters,
             Preparation preparation)
             throws IOException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
-        try (JsonClient json = cluster.jsonClient()) {
+        try (AdminClient json = cluster.client()) {
             var client = new OperationsClient(json);
             var request = new Request(kind, parameters, allowDowntime);
             Plan plan = plan(client, request);
@@ -92,7 +93,7 @@ final class OperationOptions {
             throws IOException, InterruptedException {
         try {
             return OperationWatch.retry(() -> client.plan(request));
-        } catch (JsonClient.RejectedException e) {
+        } catch (ClientErrorException e) {
             throw new ConfigException(e.getMessage(), e);
         }
     }
@@ -106,7 +107,7 @@ final class OperationOptions {
                                 client.submit(submission);
                                 return submission;
                             });
-        } catch (JsonClient.RejectedException e) {
+        } catch (ClientErrorException e) {
             throw new ConfigException(e.getMessage(), e);
         } catch (IOException e) {
             throw new IOException(

@@ -1,6 +1,6 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.operations.JsonClient.RejectedException;
+import io.trireme.deploy.admin.ClientErrorException;
 import io.trireme.deploy.operations.OperationStatus;
 import io.trireme.deploy.operations.OperationsClient;
 import io.trireme.deploy.operations.Plan;
@@ -24,7 +24,7 @@ final class OperationWatch {
     private final OperationsClient client;
     private final Plan plan;
     private final PrintWriter out;
-    private final RunningCluster cluster;
+    private final ClusterTarget cluster;
     private int announced;
     private int undoing = -1;
     private String remark = "";
@@ -34,7 +34,7 @@ final class OperationWatch {
         T send() throws IOException, InterruptedException;
     }
 
-    OperationWatch(OperationsClient client, Plan plan, PrintWriter out, RunningCluster cluster) {
+    OperationWatch(OperationsClient client, Plan plan, PrintWriter out, ClusterTarget cluster) {
         this.client = client;
         this.plan = plan;
         this.out = out;
@@ -53,7 +53,8 @@ final class OperationWatch {
             try {
                 return call.send();
             } catch (IOException e) {
-                if (e instanceof RejectedException || System.nanoTime() - start > limit.toNanos()) {
+                if (e instanceof ClientErrorException
+                        || System.nanoTime() - start > limit.toNanos()) {
                     throw e;
                 }
                 Thread.sleep(POLL);

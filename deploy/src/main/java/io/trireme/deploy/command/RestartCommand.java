@@ -22,7 +22,7 @@ import java.util.concurrent.Callable;
         },
         mixinStandardHelpOptions = true)
 public final class RestartCommand implements Callable<Integer> {
-    @Mixin private RunningCluster cluster;
+    @Mixin private ClusterTarget cluster;
     @Mixin private OperationOptions operation;
 
     @Option(names = "--servers", description = "only servers")

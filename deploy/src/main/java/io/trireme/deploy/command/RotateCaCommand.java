@@ -1,6 +1,6 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.operations.JsonClient;
+import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.rotation.RotationPlans;
 import io.trireme.deploy.rotation.RotationReport;
 
@@ -45,7 +45,7 @@ final class RotateCaCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        RunningCluster cluster = parent.cluster();
+        ClusterTarget cluster = parent.cluster();
         var parameters = new TreeMap<>(unarchived.parameters());
         if (force) {
             parameters.put(RotationPlans.FORCE, "true");
@@ -68,9 +68,9 @@ final class RotateCaCommand implements Callable<Integer> {
         return exitCode;
     }
 
-    private static RotationReport report(RunningCluster cluster)
+    private static RotationReport report(ClusterTarget cluster)
             throws IOException, InterruptedException {
-        try (JsonClient json = cluster.jsonClient()) {
+        try (AdminClient json = cluster.client()) {
             return OperationWatch.retry(() -> json.get(RotationReport.PATH, RotationReport.class));
         }
     }

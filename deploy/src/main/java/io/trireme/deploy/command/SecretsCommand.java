@@ -36,7 +36,7 @@ public final class SecretsCommand implements Runnable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Spec private CommandSpec spec;
-    @Mixin private RunningCluster cluster;
+    @Mixin private ClusterTarget cluster;
 
     @Override
     public void run() {
@@ -120,7 +120,7 @@ public final class SecretsCommand implements Runnable {
             mixinStandardHelpOptions = true)
     int rotateRecoveryKey(@Mixin OperationOptions operation, @Mixin UnarchivedOption unarchived)
             throws IOException, InterruptedException {
-        Path pkiDir = AdminEndpoint.of(cluster).pkiDir();
+        Path pkiDir = cluster.pkiDir();
         Optional<RecoveryKey> old = RecoveryKeys.findCurrent(pkiDir);
         int exitCode = operation.run(cluster, RecoveryKeyRotation.KIND, unarchived.parameters());
         // Also after a failure, because the operator needs a key that is in use anywhere.

@@ -39,7 +39,7 @@ public final class StatusCommand implements Callable<Integer> {
     private static final Duration DEFAULT_TIMEOUT_MAX = Duration.ofMinutes(2);
 
     @Spec private CommandSpec spec;
-    @Mixin private RunningCluster cluster;
+    @Mixin private ClusterTarget cluster;
 
     @Mixin private ReportFormat output;
     @Mixin private TimeoutOption timeout;
@@ -57,13 +57,15 @@ public final class StatusCommand implements Callable<Integer> {
             while (true) {
                 ClusterStatus status = reader.readWithAvailability();
                 List<String> obstacles = List.of();
-                if (cluster.server().isPresent()) {
+                if (!cluster.isRemote() && cluster.server().isPresent()) {
                     var local = new LocalProblems(cluster.server().get());
                     status = status.withWarnings(local.warnings(clock.instant()));
                     obstacles = local.obstacles(status);
                 }
                 List<LocalNodeStatus> nodes =
-                        cluster.server().isEmpty() ? LocalStatus.nodes(cluster.local()) : List.of();
+                        !cluster.isRemote() && cluster.server().isEmpty()
+                                ? LocalStatus.nodes(cluster.local())
+                                : List.of();
                 out.println(
                         output.isJson()
                                 ? status.withWarnings(obstacles).toJson(clock.instant(), nodes)
@@ -71,7 +73,10 @@ public final class StatusCommand implements Callable<Integer> {
                 if (!output.isJson() && !nodes.isEmpty()) {
                     out.println(StatusTable.ofNodes(nodes, cluster.local().folder()));
                 }
-                if (!output.isJson() && obstacles.isEmpty() && cluster.serverFile().isPresent()) {
+                if (!output.isJson()
+                        && obstacles.isEmpty()
+                        && !cluster.isRemote()
+                        && cluster.serverFile().isPresent()) {
                     advise(status, cluster.serverFile().get());
                 }
                 out.flush();

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
         mixinStandardHelpOptions = true)
 public final class StoreEnvCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
-    @Mixin private RunningCluster cluster;
+    @Mixin private ClusterTarget cluster;
     @Mixin private ReportFormat output;
 
     private final ObjectNode variables = JsonNodeFactory.instance.objectNode();

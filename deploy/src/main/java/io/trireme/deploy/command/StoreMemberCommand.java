@@ -42,7 +42,7 @@ public final class StoreMemberCommand implements Runnable {
     private static final long PROGRESS_SECONDS = 10;
 
     @Spec private CommandSpec spec;
-    @Mixin private RunningCluster cluster;
+    @Mixin private ClusterTarget cluster;
 
     @Override
     public void run() {

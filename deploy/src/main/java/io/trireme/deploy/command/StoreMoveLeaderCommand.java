@@ -40,7 +40,7 @@ public final class StoreMoveLeaderCommand implements Callable<Integer> {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
     @Spec private CommandSpec spec;
-    @Mixin private RunningCluster cluster;
+    @Mixin private ClusterTarget cluster;
     @Mixin private JsonReport report;
     @Mixin private TimeoutOption timeout;
 

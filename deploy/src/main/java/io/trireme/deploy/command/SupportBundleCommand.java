@@ -35,7 +35,7 @@ import java.util.concurrent.Callable;
         mixinStandardHelpOptions = true)
 public final class SupportBundleCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
-    @Mixin private RunningCluster cluster;
+    @Mixin private ClusterTarget cluster;
     @Mixin private ReportFormat output;
 
     @Parameters(

@@ -4,17 +4,12 @@ import io.trireme.api.names.Names;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
-import io.trireme.client.http.HttpTransport;
-import io.trireme.client.http.HttpTransportConfig;
-import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ShellText;
 import io.trireme.deploy.join.ClusterTokens;
-import io.trireme.deploy.join.JoinClient;
 import io.trireme.deploy.join.JoinObjects;
 import io.trireme.deploy.join.JoinToken;
 import io.trireme.deploy.join.KubeconfigText;
-import io.trireme.deploy.pki.ClusterPki;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,27 +46,19 @@ public final class TokenCommand {
         @Spec(Spec.Target.MIXEE)
         private CommandSpec spec;
 
-        @Mixin private RunningCluster cluster;
+        @Mixin private ClusterTarget cluster;
         @Mixin private ReportFormat format;
 
         @Mixin private TimeoutOption timeoutOption;
 
         interface Call<T> {
-            T run(ApiClient admin, AdminEndpoint endpoint) throws IOException, InterruptedException;
+            T run(ApiClient admin, OwnCluster endpoint) throws IOException, InterruptedException;
         }
 
         <T> T call(String goal, Call<T> call) throws IOException, InterruptedException {
-            var endpoint = AdminEndpoint.of(cluster);
-            var admin =
-                    ClusterPki.admin(endpoint.pkiDir())
-                            .require("copy the operator's admin.* there");
-            var timeout = timeoutOption.orElse(Duration.ofSeconds(30));
-            var config =
-                    HttpTransportConfig.of(
-                            endpoint.dialled().stream().map(JoinClient::url).toList(),
-                            TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key()));
-            try (var transport = new HttpTransport(config.withLimits(timeout, timeout, timeout))) {
-                return call.run(new ApiClient(transport), endpoint);
+            var endpoint = cluster.own();
+            try (var client = cluster.client(timeoutOption.orElse(Duration.ofSeconds(30)))) {
+                return call.run(client.api(), endpoint);
             } catch (ApiUnreachableException | ApiClientException e) {
                 throw new IOException("cannot " + goal + ": " + e.getMessage(), e);
             }
@@ -164,7 +151,7 @@ public final class TokenCommand {
             return connection.print(report, report.usage());
         }
 
-        private String usage(JoinToken token, AdminEndpoint endpoint) throws IOException {
+        private String usage(JoinToken token, OwnCluster endpoint) throws IOException {
             HostPort first = endpoint.advertised().getFirst();
             if (server || worker) {
                 return token.command(first);

@@ -1,8 +1,6 @@
 package io.trireme.deploy.command;
 
-import io.trireme.client.http.HttpTransport;
-import io.trireme.client.http.HttpTransportConfig;
-import io.trireme.deploy.pki.ApiAccess;
+import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.training.TrainingLoad;
 
 import picocli.CommandLine.Command;
@@ -13,7 +11,6 @@ import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Callable;
 
 /** Runs {@link TrainingLoad} against a local cluster. */
@@ -24,7 +21,7 @@ import java.util.concurrent.Callable;
         mixinStandardHelpOptions = true)
 public final class TrainingLoadCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
-    @Mixin private ClusterOptions options;
+    @Mixin private ClusterTarget cluster;
 
     @Option(
             names = "--seconds",
@@ -35,10 +32,7 @@ public final class TrainingLoadCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        var cluster = options.local();
-        var access = ApiAccess.of(cluster.layout().balancer(), cluster.admin());
-        var config = HttpTransportConfig.of(List.of(access.server()), access.tls());
-        try (var transport = new HttpTransport(config)) {
+        try (var transport = new AdminClient(cluster.endpoint(), Duration.ofSeconds(30))) {
             var totals = TrainingLoad.run(transport, Duration.ofSeconds(seconds));
             spec.commandLine()
                     .getOut()

@@ -3,7 +3,6 @@ package io.trireme.deploy.command;
 import io.trireme.deploy.history.HistoryClient;
 import io.trireme.deploy.history.Undelete;
 import io.trireme.deploy.history.UndeletePlan;
-import io.trireme.deploy.pki.ApiAccess;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -66,7 +65,7 @@ public final class UndeleteCommand implements Callable<Integer> {
                     "how long to wait for a deletion to end, a webhook or a node (default: 2m)")
     private Duration timeout = Duration.ofMinutes(2);
 
-    @Mixin private CallerOptions caller;
+    @Mixin private ClusterTarget cluster;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -79,13 +78,13 @@ public final class UndeleteCommand implements Callable<Integer> {
         if (revision < 0) {
             throw new ParameterException(spec.commandLine(), "--revision must not be negative");
         }
-        ApiAccess access = caller.access();
+
         PrintWriter out = spec.commandLine().getOut();
-        try (var client = HistoryClient.open(access)) {
+        try (var client = HistoryClient.open(cluster.endpoint())) {
             UndeletePlan plan =
                     client.plan(
                             object.kind(),
-                            namespace.orElse(access.namespace()),
+                            namespace.orElse(cluster.namespace()),
                             object.name(),
                             revision);
             var undelete = new Undelete(client, plan, out, timeout);

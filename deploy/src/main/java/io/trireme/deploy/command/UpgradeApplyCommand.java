@@ -2,8 +2,8 @@ package io.trireme.deploy.command;
 
 import com.google.common.base.Throwables;
 
+import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.operations.JsonClient;
 import io.trireme.deploy.upgrade.MachineFacts;
 import io.trireme.deploy.upgrade.PackageInfo;
 import io.trireme.deploy.upgrade.Upgrade;
@@ -25,7 +25,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -82,7 +81,7 @@ final class UpgradeApplyCommand implements Callable<Integer> {
         if (!Files.isDirectory(source)) {
             return apply(source, PackageInfo.verify(source, sha256));
         }
-        if (parent.cluster().serverFile().isPresent()) {
+        if (parent.cluster().isRemote() || parent.cluster().serverFile().isPresent()) {
             throw new ConfigException(source + " is a directory; only a local cluster takes one");
         }
         if (sha256.isPresent()) {
@@ -98,21 +97,25 @@ final class UpgradeApplyCommand implements Callable<Integer> {
     }
 
     private int apply(Path file, PackageInfo info) throws IOException, InterruptedException {
-        SortedMap<String, JsonClient.Connector> servers = parent.cluster().connectorsByServer();
-        var facts = new TreeMap<String, MachineFacts>();
-        for (var server : servers.entrySet()) {
-            facts.put(server.getKey(), call(server, UpgradeClient::facts));
+        try (var client = parent.cluster().client()) {
+            var servers = new TreeMap<String, AdminClient>();
+            client.servers()
+                    .forEach(server -> servers.put(server.name(), client.on(server.name())));
+            var facts = new TreeMap<String, MachineFacts>();
+            for (var server : servers.entrySet()) {
+                facts.put(server.getKey(), call(server, UpgradeClient::facts));
+            }
+            var upgrade = new Upgrade(info, rollbackAfter.toSeconds(), !skipCheck);
+            return operation.run(
+                    parent.cluster(),
+                    Upgrade.KIND,
+                    upgrade.parameters(facts),
+                    () -> upload(file, info, servers));
         }
-        var upgrade = new Upgrade(info, rollbackAfter.toSeconds(), !skipCheck);
-        return operation.run(
-                parent.cluster(),
-                Upgrade.KIND,
-                upgrade.parameters(facts),
-                () -> upload(file, info, servers));
     }
 
     /** Every server gets the package, so that a machine can fetch it from any. */
-    private void upload(Path file, PackageInfo info, Map<String, JsonClient.Connector> servers)
+    private void upload(Path file, PackageInfo info, Map<String, AdminClient> servers)
             throws IOException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
         out.println(
@@ -141,7 +144,7 @@ final class UpgradeApplyCommand implements Callable<Integer> {
         T send(UpgradeClient client) throws IOException, InterruptedException;
     }
 
-    private static <T> T call(Map.Entry<String, JsonClient.Connector> server, Request<T> request)
+    private static <T> T call(Map.Entry<String, AdminClient> server, Request<T> request)
             throws IOException, InterruptedException {
         try (var client = new UpgradeClient(server.getValue())) {
             return OperationWatch.retry(() -> request.send(client));

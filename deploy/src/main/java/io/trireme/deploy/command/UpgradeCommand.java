@@ -36,14 +36,14 @@ public final class UpgradeCommand implements Runnable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Spec private CommandSpec spec;
-    @Mixin private RunningCluster cluster;
+    @Mixin private ClusterTarget cluster;
 
     @Override
     public void run() {
         spec.commandLine().usage(out());
     }
 
-    RunningCluster cluster() {
+    ClusterTarget cluster() {
         return cluster;
     }
 
@@ -71,7 +71,8 @@ public final class UpgradeCommand implements Runnable {
             @Mixin ReportFormat output,
             @Mixin TimeoutOption timeout)
             throws IOException, InterruptedException {
-        Optional<String> own = cluster.server().map(ServerConfig::name);
+        Optional<String> own =
+                cluster.isRemote() ? Optional.empty() : cluster.server().map(ServerConfig::name);
         String server =
                 Optional.ofNullable(name)
                         .or(() -> own)

@@ -22,7 +22,7 @@ import java.util.Map;
 final class CertificateKubeconfigTest {
     @Test
     void printedKubeconfigIsReadAndOtherFilesNameWhatTheyLack(@TempDir Path root)
-            throws IOException {
+            throws IOException, InterruptedException {
         var user = ClusterPki.openOrCreate(root.resolve("pki"), Instant.now()).issueNode("n");
         var text = new KubeconfigText("https://192.0.2.10:6443", Files.readAllBytes(user.ca()));
         String printed =

@@ -1,9 +1,10 @@
 package io.trireme.deploy.cluster;
 
+import io.trireme.deploy.admin.Endpoint;
+import io.trireme.deploy.admin.ServerDiscovery.Server;
 import io.trireme.deploy.cluster.ClusterLayout.Member;
 import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.status.LocalNodeStatus;
-import io.trireme.deploy.status.ServerDiscovery.Server;
 import io.trireme.deploy.status.StatusReader;
 
 import java.io.IOException;
@@ -19,10 +20,10 @@ public final class LocalStatus {
     private LocalStatus() {}
 
     public static StatusReader reader(LocalCluster cluster, SSLContext admin, Duration timeout) {
-        return StatusReader.of(() -> servers(cluster), admin, timeout);
+        return StatusReader.of(() -> servers(cluster, admin), timeout);
     }
 
-    private static List<Server> servers(LocalCluster cluster) throws IOException {
+    public static List<Server> servers(LocalCluster cluster, SSLContext admin) throws IOException {
         var servers = new ArrayList<Server>();
         for (Member member : cluster.layout().servers()) {
             Optional<Long> pid = findPid(cluster, member.name());
@@ -30,7 +31,8 @@ public final class LocalStatus {
                     pid.isEmpty()
                             ? "no process; start it with: " + CommandHint.of("up", cluster.folder())
                             : "";
-            servers.add(new Server(member.name(), member.api(), pid, down));
+            var endpoint = Endpoint.of(List.of(member.api().url()), admin);
+            servers.add(new Server(member.name(), member.api(), endpoint, pid, down));
         }
         return servers;
     }

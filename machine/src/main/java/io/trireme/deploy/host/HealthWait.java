@@ -1,8 +1,8 @@
 package io.trireme.deploy.host;
 
+import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.install.Service;
 import io.trireme.deploy.operations.Attempt;
-import io.trireme.deploy.operations.JsonClient;
 import io.trireme.deploy.operations.TaskFailedException;
 import io.trireme.deploy.status.ClusterStatus;
 import io.trireme.deploy.status.ServerStatus;
@@ -38,7 +38,7 @@ final class HealthWait implements AutoCloseable {
     private final Attempt attempt;
     private final boolean failsOnExit;
     private final Wait wait;
-    private final JsonClient api;
+    private final AdminClient api;
     private Optional<StatusReader> status = Optional.empty();
 
     /**
@@ -50,7 +50,7 @@ final class HealthWait implements AutoCloseable {
         this.failsOnExit = failsOnExit;
         this.wait =
                 Wait.upTo(Duration.ofSeconds(attempt.claim().task().timeoutSeconds())).every(POLL);
-        this.api = new JsonClient(platform);
+        this.api = new AdminClient(platform);
     }
 
     void awaitServer() throws IOException, InterruptedException {

@@ -1,7 +1,7 @@
 package io.trireme.deploy.host;
 
+import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.operations.Attempt;
-import io.trireme.deploy.operations.JsonClient;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ public interface Host {
     Path stateDirectory();
 
     /** A source of this machine's credentials: the administrator's on a server, else the node's. */
-    JsonClient.Connector connector();
+    AdminClient.Connector connector();
 
     /**
      * Restarts the server, and returns once it is healthy, has caught up and has loaded its

@@ -1,6 +1,7 @@
 package io.trireme.deploy.host;
 
-import io.trireme.client.http.HttpTransportConfig;
+import io.trireme.deploy.address.Membership;
+import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigSource;
 import io.trireme.deploy.config.ServerConfig;
@@ -82,14 +83,14 @@ final class InstalledPlatform implements Platform {
     }
 
     @Override
-    public HttpTransportConfig find() throws IOException, InterruptedException {
+    public Endpoint find() throws IOException, InterruptedException {
         if (server.isPresent()) {
             try (var status = openStatus()) {
-                return HttpTransportConfig.of(status.readApis(), adminTls());
+                return Endpoint.of(status.readApis(), adminTls());
             }
         }
         AgentConfig node = agent.orElseThrow();
-        return HttpTransportConfig.of(
+        return Endpoint.of(
                 Machine.serversOf(node),
                 new AgentAccess(node.dataDirectory(), node.nodeName())
                         .findTls()
@@ -104,7 +105,9 @@ final class InstalledPlatform implements Platform {
         } catch (ConfigException e) {
             log.atWarn().addKeyValue("reason", e.getMessage()).log("using the last valid settings");
         }
-        return StatusReader.of(server.orElseThrow(), adminTls());
+        return StatusReader.of(
+                Membership.discovery(server.orElseThrow(), adminTls(), StatusReader.TIMEOUT),
+                StatusReader.TIMEOUT);
     }
 
     private SSLContext adminTls() throws IOException {

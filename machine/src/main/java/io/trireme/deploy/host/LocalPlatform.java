@@ -1,7 +1,7 @@
 package io.trireme.deploy.host;
 
-import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
+import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.cluster.ClusterProcesses;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.cluster.LocalStatus;
@@ -57,9 +57,9 @@ record LocalPlatform(LocalCluster cluster, String name) implements Platform {
     }
 
     @Override
-    public HttpTransportConfig find() throws IOException, InterruptedException {
+    public Endpoint find() throws IOException, InterruptedException {
         try (var status = openStatus()) {
-            return HttpTransportConfig.of(status.readApis(), adminTls());
+            return Endpoint.of(status.readApis(), adminTls());
         }
     }
 

@@ -1,12 +1,12 @@
 package io.trireme.deploy.host;
 
 import io.trireme.api.io.Durable;
+import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigSource;
 import io.trireme.deploy.install.Service;
 import io.trireme.deploy.operations.Action;
 import io.trireme.deploy.operations.Attempt;
-import io.trireme.deploy.operations.JsonClient;
 import io.trireme.deploy.operations.Restarts;
 import io.trireme.deploy.operations.TaskFailedException;
 import io.trireme.deploy.restart.RestartKind;
@@ -53,7 +53,7 @@ record ManagedHost(Platform platform, InstantSource clock) implements Host, Host
     }
 
     @Override
-    public JsonClient.Connector connector() {
+    public AdminClient.Connector connector() {
         return platform;
     }
 

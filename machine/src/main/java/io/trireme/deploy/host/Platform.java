@@ -1,7 +1,7 @@
 package io.trireme.deploy.host;
 
+import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.install.Service;
-import io.trireme.deploy.operations.JsonClient;
 import io.trireme.deploy.operations.TaskFailedException;
 import io.trireme.deploy.status.StatusReader;
 
@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** The part of a {@link Host} in which installed machines and those of a local cluster differ. */
-interface Platform extends JsonClient.Connector {
+interface Platform extends AdminClient.Connector {
     /**
      * One run of a machine, from its boot to its shutdown.
      *

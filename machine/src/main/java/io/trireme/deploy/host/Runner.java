@@ -1,12 +1,12 @@
 package io.trireme.deploy.host;
 
 import io.trireme.api.io.Durable;
+import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ShellText;
 import io.trireme.deploy.install.InstalledServices;
 import io.trireme.deploy.install.MachineFiles;
 import io.trireme.deploy.operations.Action;
-import io.trireme.deploy.operations.JsonClient;
 import io.trireme.deploy.operations.OperationRoutes.Offer;
 import io.trireme.deploy.operations.OperationsClient;
 import io.trireme.deploy.operations.Task;
@@ -96,7 +96,7 @@ public final class Runner {
     private void loop(List<HostExtension> extensions) throws InterruptedException {
         Map<String, Action> actions = new TreeMap<>();
         extensions.forEach(extension -> actions.putAll(extension.actions()));
-        try (var json = new JsonClient(host.connector())) {
+        try (var json = new AdminClient(host.connector())) {
             var client = new OperationsClient(json);
             var tasks = new TaskRunner(client, Task.Place.HOST, host.name(), actions);
             var busy = Deadline.in(BUSY_PERIOD);

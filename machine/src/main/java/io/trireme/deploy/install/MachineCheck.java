@@ -1,11 +1,10 @@
 package io.trireme.deploy.install;
 
+import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.check.CheckReport;
 import io.trireme.deploy.check.ClusterCheck;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.pki.ApiAccess;
-import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.node.agent.AgentAccess;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.agent.AgentConfig.Part;
@@ -62,7 +61,9 @@ public final class MachineCheck {
         AgentConfig agent = machine.findAgent().orElseThrow();
         Optional<ServerConfig> server = machine.findServer();
         if (server.isPresent()) {
-            return check.asAdmin(adminOf(server.get()), List.of(agent.nodeName()));
+            return check.asAdmin(
+                    Endpoint.asAdmin(server.get().ownApi(), server.get().pkiDir()),
+                    List.of(agent.nodeName()));
         }
         SSLContext tls =
                 new AgentAccess(agent.dataDirectory(), agent.nodeName())
@@ -72,11 +73,5 @@ public final class MachineCheck {
                                         new ConfigException(
                                                 "this node has not joined; run `trireme join` again"));
         return check.asNode(agent, Machine.serversOf(agent), tls);
-    }
-
-    public static ApiAccess adminOf(ServerConfig server) throws IOException {
-        return ApiAccess.of(
-                server.ownApi(),
-                ClusterPki.admin(server.pkiDir()).require("copy the operator's admin.* there"));
     }
 }

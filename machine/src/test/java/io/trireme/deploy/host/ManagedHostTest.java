@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.client.http.HttpTransportConfig;
+import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.cluster.ProcessFile;
 import io.trireme.deploy.install.Service;
 import io.trireme.deploy.operations.Attempt;
@@ -165,7 +165,7 @@ final class ManagedHostTest implements Platform, TaskSource {
     }
 
     @Override
-    public HttpTransportConfig find() throws IOException {
+    public Endpoint find() throws IOException {
         throw new IOException("no cluster");
     }
 

@@ -1,5 +1,9 @@
 package io.trireme.deploy.address;
 
+import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.admin.ServerDiscovery;
+import io.trireme.deploy.admin.ServerDiscovery.Server;
+import io.trireme.deploy.config.DefaultRoute;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.store.Members;
@@ -11,11 +15,17 @@ import io.trireme.store.ratis.membership.MemberAddresses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import tools.jackson.databind.JsonNode;
+
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+
+import javax.net.ssl.SSLContext;
 
 /** The store's members as one server knows them. */
 public final class Membership {
@@ -56,6 +66,54 @@ public final class Membership {
                     .ifPresent(address -> peers.put(member.id(), address));
         }
         return peers;
+    }
+
+    /**
+     * The members that a server reports, or those of its files while it does not respond. Each API
+     * is expected beside its store member, at this server's port.
+     */
+    public static ServerDiscovery discovery(
+            ServerConfig config, SSLContext admin, Duration timeout) {
+        var own = Server.at(config.name(), config.ownApi(), admin);
+        int port = config.apiAdvertise().port();
+        return () -> {
+            var servers = new TreeMap<>(Map.of(own.name(), own));
+            reportedPeers(config, own, timeout)
+                    .forEach(
+                            (name, peer) ->
+                                    servers.putIfAbsent(
+                                            name,
+                                            Server.at(
+                                                    name, new HostPort(peer.host(), port), admin)));
+            return List.copyOf(servers.values());
+        };
+    }
+
+    private static SortedMap<String, HostPort> reportedPeers(
+            ServerConfig config, Server own, Duration timeout) throws InterruptedException {
+        try (var client = new AdminClient(own.endpoint(), timeout)) {
+            var peers = new TreeMap<String, HostPort>();
+            for (JsonNode member :
+                    client.get("/trireme/v1/members", JsonNode.class).path("members")) {
+                HostPort.parse(member.path("address").asString(""))
+                        .ifPresent(address -> peers.put(member.path("name").asString(""), address));
+            }
+            return peers;
+        } catch (IOException _) {
+            // The server's own line of the status will say why.
+            return peers(config);
+        }
+    }
+
+    /** The address at which other machines reach a server's API. */
+    public static HostPort advertisedApi(ServerConfig server) {
+        HostPort api = server.apiAdvertise();
+        if (!api.isEverywhere()) {
+            return api;
+        }
+        return DefaultRoute.address(server.serviceFamily())
+                .map(address -> new HostPort(address.getHostAddress().split("%", 2)[0], api.port()))
+                .orElse(api.reachedHere());
     }
 
     /** The etcd API of each server: the address in the membership, else the configured one. */

@@ -6,12 +6,12 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
+import io.trireme.client.ApiTransport;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ListOptions;
-import io.trireme.client.http.HttpTransport;
-import io.trireme.client.http.HttpTransportConfig;
+import io.trireme.deploy.admin.Endpoint;
+import io.trireme.deploy.admin.EndpointTransport;
 import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.pki.ApiAccess;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.cri.GrpcContainerRuntime;
 
@@ -64,14 +64,13 @@ public final class ClusterCheck {
     }
 
     /**
-     * Checks nodes with the administrator's certificate.
+     * Checks nodes as an administrator.
      *
      * @param names empty for all nodes that run containers
      */
-    public CheckReport asAdmin(ApiAccess admin, List<String> names)
+    public CheckReport asAdmin(Endpoint admin, List<String> names)
             throws IOException, InterruptedException {
-        try (var transport = transport(List.of(admin.server()), admin.tls());
-                var exec = new PodExec(admin.server(), admin.tls())) {
+        try (var transport = transport(admin)) {
             var api = new ApiClient(transport);
             var real =
                     api.resource(Node.class)
@@ -85,7 +84,7 @@ public final class ClusterCheck {
                             : List.of();
             return run(
                     api,
-                    new NamespacePods(api, exec, name, timeouts),
+                    new NamespacePods(api, new PodExec(admin), name, timeouts),
                     NodeSelection.of(real, names, NodeSelection.byLastHeartbeat(leases)));
         } catch (ApiClientException | ApiUnreachableException e) {
             throw requestFailed(e);
@@ -107,7 +106,7 @@ public final class ClusterCheck {
                 "A worker can run only some checks. For all, run on a server: trireme check --node "
                         + agent.nodeName());
         var eventLoops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-        try (var transport = transport(servers, tls);
+        try (var transport = transport(Endpoint.of(servers, tls));
                 var runtime =
                         GrpcContainerRuntime.open(agent.kubelet().runtimeSocket(), eventLoops)) {
             var api = new ApiClient(transport);
@@ -187,10 +186,10 @@ public final class ClusterCheck {
         return ring.get((index + 1) % ring.size());
     }
 
-    private HttpTransport transport(List<URI> servers, SSLContext tls) {
-        return new HttpTransport(
-                HttpTransportConfig.of(servers, tls)
-                        .withLimits(timeouts.retries(), timeouts.call(), timeouts.call()));
+    private ApiTransport transport(Endpoint endpoint) {
+        return new EndpointTransport(
+                endpoint,
+                config -> config.withLimits(timeouts.retries(), timeouts.call(), timeouts.call()));
     }
 
     private static IOException requestFailed(RuntimeException cause) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.trireme.api.codec.Json;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.json.StatusReader;
+import io.trireme.deploy.admin.Endpoint;
 
 import tools.jackson.databind.JsonNode;
 
@@ -27,20 +28,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
-import javax.net.ssl.SSLContext;
-
 /** A client of {@code pods/exec} over WebSocket, as kubectl uses it. */
-final class PodExec implements AutoCloseable {
+final class PodExec {
     private static final int OUTPUT_BYTES_MAX = 64 << 10;
     private static final int STDOUT = 1;
     private static final int STATUS = 3;
 
-    private final URI server;
-    private final HttpClient http;
+    private final Endpoint endpoint;
 
-    PodExec(URI server, SSLContext tls) {
-        this.server = server;
-        this.http = HttpClient.newBuilder().sslContext(tls).build();
+    PodExec(Endpoint endpoint) {
+        this.endpoint = endpoint;
     }
 
     /** Returns the standard output of a command that succeeded. */
@@ -54,15 +51,16 @@ final class PodExec implements AutoCloseable {
                 URI.create(
                         "wss://%s/api/v1/namespaces/%s/pods/%s/exec?container=check&stdout=true%s"
                                 .formatted(
-                                        server.getRawAuthority(),
+                                        endpoint.servers().getFirst().getRawAuthority(),
                                         pod.namespace(),
                                         pod.name(),
                                         query));
         var output = new Output();
-        var socket =
-                http.newWebSocketBuilder()
-                        .subprotocols("v5.channel.k8s.io")
-                        .buildAsync(uri, output);
+        var credentials = endpoint.authenticate();
+        var http = HttpClient.newBuilder().sslContext(credentials.tls()).build();
+        var request = http.newWebSocketBuilder().subprotocols("v5.channel.k8s.io");
+        credentials.headers().forEach(request::header);
+        var socket = request.buildAsync(uri, output);
         try {
             return socket.thenCompose(_ -> output.result)
                     .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -72,6 +70,7 @@ final class PodExec implements AutoCloseable {
             throw new IOException(describe(e.getCause()), e);
         } finally {
             var _ = socket.thenAccept(WebSocket::abort);
+            http.shutdownNow();
         }
     }
 
@@ -82,11 +81,6 @@ final class PodExec implements AutoCloseable {
             return StatusReader.read(response.statusCode(), new TreeMap<>(), body).message();
         }
         return Objects.toString(failure.getMessage(), failure.toString());
-    }
-
-    @Override
-    public void close() {
-        http.shutdownNow();
     }
 
     /** The first byte of a message is its channel. The command's Status comes last. */

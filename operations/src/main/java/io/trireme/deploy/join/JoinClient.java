@@ -1,13 +1,14 @@
 package io.trireme.deploy.join;
 
+import static io.trireme.deploy.admin.AdminClient.jsonPost;
+
 import io.trireme.api.nodeclaim.NodeClaim;
 import io.trireme.api.timeline.TimelineReport;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
-import io.trireme.client.http.HttpTransport;
-import io.trireme.client.http.HttpTransportConfig;
-import io.trireme.client.json.StatusReader;
+import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.join.JoinApi.Checked;
 import io.trireme.deploy.join.JoinApi.Machine;
@@ -24,7 +25,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 import javax.net.ssl.SSLContext;
 
@@ -33,22 +33,17 @@ import javax.net.ssl.SSLContext;
  * throw {@link ApiClientException} and {@link ApiUnreachableException}, and are not retried.
  */
 public final class JoinClient implements AutoCloseable {
-    /** Generous, because the first handshake of a JVM on a busy machine is slow. */
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
 
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
 
-    private final HttpTransport transport;
+    private final AdminClient transport;
     private final ApiClient api;
 
     /**
      * @param servers tried in this order
      */
     public JoinClient(List<URI> servers, SSLContext tls) {
-        this.transport =
-                new HttpTransport(
-                        HttpTransportConfig.of(servers, tls)
-                                .withLimits(CONNECT_TIMEOUT, CALL_TIMEOUT, CALL_TIMEOUT));
+        this.transport = new AdminClient(Endpoint.of(servers, tls), CALL_TIMEOUT);
         this.api = new ApiClient(transport);
     }
 
@@ -69,31 +64,31 @@ public final class JoinClient implements AutoCloseable {
 
     public Checked check(JoinToken token, Machine machine) throws InterruptedException {
         return JoinApi.JSON.readValue(
-                send(withToken(post(JoinApi.CHECK, machine), token)), Checked.class);
+                api.send(withToken(jsonPost(JoinApi.CHECK, machine), token)), Checked.class);
     }
 
     public ServerSetup setup(JoinToken token, Machine machine) throws InterruptedException {
         return JoinApi.JSON.readValue(
-                send(withToken(post(JoinApi.SETUP, machine), token)), ServerSetup.class);
+                api.send(withToken(jsonPost(JoinApi.SETUP, machine), token)), ServerSetup.class);
     }
 
     /** Returns when the new learner has nearly caught up. */
     public void addLearner(JoinApi.Member member) throws InterruptedException {
-        send(post(JoinApi.ADD, member));
+        api.send(jsonPost(JoinApi.ADD, member));
     }
 
     public void promote(JoinApi.Member member) throws InterruptedException {
-        send(post(JoinApi.PROMOTE, member));
+        api.send(jsonPost(JoinApi.PROMOTE, member));
     }
 
     public void remove(JoinApi.Member member) throws InterruptedException {
-        send(post(JoinApi.REMOVE, member));
+        api.send(jsonPost(JoinApi.REMOVE, member));
     }
 
     /** Also succeeds with a revoked certificate, which an earlier attempt may have caused. */
     public void deleteOwnNode() throws InterruptedException {
         try {
-            send(post(JoinApi.DELETE_NODE, Map.of()));
+            api.send(jsonPost(JoinApi.DELETE_NODE, Map.of()));
         } catch (ApiClientException e) {
             if (!NodeClaim.isRevocation(e.status())) {
                 throw e;
@@ -104,7 +99,7 @@ public final class JoinClient implements AutoCloseable {
     /** Whether this client has a node's certificate that the cluster has revoked. */
     public boolean isRevoked() throws InterruptedException {
         try {
-            send(ApiCall.get("/version"));
+            api.send(ApiCall.get("/version"));
             return false;
         } catch (ApiClientException e) {
             if (!NodeClaim.isRevocation(e.status())) {
@@ -129,23 +124,23 @@ public final class JoinClient implements AutoCloseable {
 
     /** Sends a request that every user may make, except the anonymous one. */
     public void requireAuthenticated() throws InterruptedException {
-        send(ApiCall.get("/api"));
+        api.send(ApiCall.get("/api"));
     }
 
     public void requireReady() throws InterruptedException {
-        send(ApiCall.get("/readyz"));
+        api.send(ApiCall.get("/readyz"));
     }
 
     /** The store's members, as the server that responds knows them. */
     public JsonNode members() throws InterruptedException {
-        return JoinApi.JSON.readTree(send(ApiCall.get("/trireme/v1/members"))).path("members");
+        return JoinApi.JSON.readTree(api.send(ApiCall.get("/trireme/v1/members"))).path("members");
     }
 
     /** Empty if the server does not tell, as one of release 0.3.0. */
     public Optional<String> findClusterId() throws InterruptedException {
         try {
             return JoinApi.JSON
-                    .readTree(send(ApiCall.get(TimelineReport.PATH)))
+                    .readTree(api.send(ApiCall.get(TimelineReport.PATH)))
                     .path("clusterId")
                     .stringValueOpt();
         } catch (ApiClientException _) {
@@ -153,25 +148,8 @@ public final class JoinClient implements AutoCloseable {
         }
     }
 
-    private static ApiCall post(String path, Object body) {
-        return new ApiCall(
-                "POST",
-                path,
-                new TreeMap<>(Map.of("content-type", "application/json")),
-                JoinApi.JSON.writeValueAsBytes(body));
-    }
-
     private static ApiCall withToken(ApiCall call, JoinToken token) {
         return call.withHeader("authorization", "Bearer " + token.bootstrap().text());
-    }
-
-    private byte[] send(ApiCall call) throws InterruptedException {
-        var response = api.call(call);
-        if (!response.success()) {
-            throw new ApiClientException(
-                    StatusReader.read(response.status(), response.headers(), response.body()));
-        }
-        return response.body();
     }
 
     @Override

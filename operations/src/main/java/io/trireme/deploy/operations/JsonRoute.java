@@ -16,7 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 
-/** The encoding of a route whose request and response are records. {@link JsonClient} calls it. */
+/** The encoding of a route whose request and response are records. {@link AdminClient} calls it. */
 public final class JsonRoute {
     private static final JsonMapper READER =
             JsonMapper.builder()

@@ -1,5 +1,6 @@
 package io.trireme.deploy.operations;
 
+import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.operations.OperationRoutes.Found;
 import io.trireme.deploy.operations.OperationRoutes.Offer;
 
@@ -7,7 +8,7 @@ import java.io.IOException;
 import java.util.Optional;
 
 /** The calls of {@link OperationRoutes}. */
-public record OperationsClient(JsonClient json) implements TaskSource {
+public record OperationsClient(AdminClient json) implements TaskSource {
     public Plan plan(Operations.Request request) throws IOException, InterruptedException {
         return json.post(OperationRoutes.PLAN, request, Plan.class);
     }

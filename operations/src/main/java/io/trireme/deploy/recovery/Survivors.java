@@ -1,10 +1,9 @@
 package io.trireme.deploy.recovery;
 
-import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.address.Membership;
+import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.deploy.status.ClusterStatus;
 import io.trireme.deploy.status.ServerStatus;
 import io.trireme.deploy.status.StatusReader;
@@ -41,12 +40,11 @@ public record Survivors(
     public static Survivors find(ServerConfig config, Instant now)
             throws IOException, InterruptedException {
         List<Members.Member> members = Membership.known(config);
-        var admin = ClusterPki.admin(config.pkiDir()).require("copy the operator's admin.* there");
+        var servers =
+                Membership.discovery(
+                        config, Endpoint.adminTls(config.pkiDir()), StatusReader.TIMEOUT);
         try (var peers = new MemberAddresses(StoreSettings.of(config), members);
-                var reader =
-                        StatusReader.of(
-                                config,
-                                TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key()));
+                var reader = StatusReader.of(servers, StatusReader.TIMEOUT);
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var logs = new ConcurrentSkipListMap<String, LogEnd>();
             var calls =

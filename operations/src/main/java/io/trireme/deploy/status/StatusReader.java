@@ -1,8 +1,15 @@
 package io.trireme.deploy.status;
 
-import io.trireme.deploy.config.HostPort;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.status.ServerDiscovery.Server;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.base.Throwables;
+
+import io.trireme.client.ApiCall;
+import io.trireme.client.ApiUnreachableException;
+import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.admin.ErrorResponseException;
+import io.trireme.deploy.admin.ServerDiscovery;
+import io.trireme.deploy.admin.ServerDiscovery.Server;
 import io.trireme.deploy.status.ServerStatus.LeaseStatus;
 import io.trireme.deploy.status.ServerStatus.Raft;
 import io.trireme.deploy.status.ServerStatus.State;
@@ -13,12 +20,18 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.URI;
+import java.net.http.HttpTimeoutException;
+import java.nio.channels.ClosedChannelException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -28,8 +41,6 @@ import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import javax.net.ssl.SSLContext;
-
 /**
  * Asks every server of a cluster for its status, all at once; a server that does not answer is told
  * apart from a process that is not there.
@@ -38,37 +49,33 @@ public final class StatusReader implements AutoCloseable {
     /** More than a server needs: this process has just started, on a machine that may be busy. */
     public static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private final ServerDiscovery census;
-    private final StatusClient client;
+    private final AdminClient client;
+    private final Duration timeout;
 
-    private StatusReader(ServerDiscovery census, StatusClient client) {
-        this.census = census;
-        this.client = client;
+    private StatusReader(ServerDiscovery servers, Duration timeout) {
+        this.client = client(servers, timeout);
+        this.timeout = timeout;
     }
 
-    /**
-     * @param tls the administrator's
-     */
-    public static StatusReader of(ServerDiscovery servers, SSLContext tls, Duration timeout) {
-        return new StatusReader(servers, new StatusClient(tls, timeout));
+    public static StatusReader of(ServerDiscovery servers, Duration timeout) {
+        return new StatusReader(servers, timeout);
     }
 
-    /**
-     * Of the cluster that a server belongs to.
-     *
-     * @param tls the administrator's
-     */
-    public static StatusReader of(ServerConfig config, SSLContext tls) {
-        return of(config, tls, TIMEOUT);
-    }
-
-    public static StatusReader of(ServerConfig config, SSLContext tls, Duration timeout) {
-        var client = new StatusClient(tls, timeout);
-        return new StatusReader(ServerDiscovery.of(config, client), client);
+    /** A client that tries the address of every server, the ready ones first. */
+    public static AdminClient client(ServerDiscovery servers, Duration timeout) {
+        return new AdminClient(
+                () -> {
+                    List<Server> all = servers.servers();
+                    try (var reader = of(() -> all, TIMEOUT)) {
+                        return all.getFirst().endpoint().at(reader.readApis());
+                    }
+                },
+                servers,
+                timeout);
     }
 
     public ClusterStatus read() throws IOException, InterruptedException {
-        return read(census.servers(), Map.of());
+        return read(client.servers(), Map.of());
     }
 
     /**
@@ -100,7 +107,7 @@ public final class StatusReader implements AutoCloseable {
      * again.
      */
     private ClusterStatus readCurrent() throws IOException, InterruptedException {
-        List<Server> servers = census.servers();
+        List<Server> servers = client.servers();
         ClusterStatus status = read(servers, Map.of());
         Map<String, ServerStatus> silent =
                 status.servers().stream()
@@ -150,7 +157,7 @@ public final class StatusReader implements AutoCloseable {
             return unreachable(server, State.DOWN, server.down());
         }
         try {
-            JsonNode answer = client.get(server.api(), StatusRoutes.STATUS);
+            JsonNode answer = client.on(server.name()).get(StatusRoutes.STATUS, JsonNode.class);
             String name = answer.required("name").asString();
             return name.equals(server.name())
                     ? parse(server, answer)
@@ -158,9 +165,11 @@ public final class StatusReader implements AutoCloseable {
                             server,
                             State.UNKNOWN,
                             "API address unknown: " + name + " responds at that address");
-        } catch (StatusClient.RefusedException e) {
-            return unreachable(server, State.DOWN, e.getMessage());
-        } catch (IOException | JacksonException e) {
+        } catch (IOException e) {
+            return isRefused(server, e)
+                    ? unreachable(server, State.DOWN, "connection refused")
+                    : unreachable(server, State.UNKNOWN, explain(e));
+        } catch (JacksonException e) {
             return unreachable(server, State.UNKNOWN, e.getMessage());
         }
     }
@@ -169,7 +178,7 @@ public final class StatusReader implements AutoCloseable {
     public SortedMap<String, Boolean> voters(ServerStatus server)
             throws IOException, InterruptedException {
         var voters = new TreeMap<String, Boolean>();
-        for (JsonNode member : client.get(api(server), ClusterRoutes.MEMBERS).path("members")) {
+        for (JsonNode member : call(server, "GET", ClusterRoutes.MEMBERS, "").path("members")) {
             voters.put(
                     member.path("name").asString(""),
                     !member.path("role").asString("").equals("learner"));
@@ -180,16 +189,21 @@ public final class StatusReader implements AutoCloseable {
     /** Has the Raft leader raise the cluster version, and returns that. */
     public int finishUpgrade(ServerStatus leader) throws IOException, InterruptedException {
         try {
-            return client.send("POST", api(leader), StatusRoutes.UPGRADE, "")
+            return client.on(leader.name())
+                    .post(StatusRoutes.UPGRADE, Map.of(), JsonNode.class)
                     .required("clusterVersion")
                     .asInt();
-        } catch (StatusClient.NoResponseException e) {
-            throw new IOException(
-                    "%s: %s; whether the version was raised is unknown, see trireme status"
-                            .formatted(leader.name(), e.getMessage()),
-                    e);
         } catch (IOException e) {
-            throw new IOException(leader.name() + ": " + e.getMessage(), e);
+            boolean unknown =
+                    e.getCause() instanceof ApiUnreachableException cause && cause.outcomeUnknown();
+            throw new IOException(
+                    leader.name()
+                            + ": "
+                            + explain(e)
+                            + (unknown
+                                    ? "; whether the version was raised is unknown, see trireme status"
+                                    : ""),
+                    e);
         }
     }
 
@@ -197,14 +211,44 @@ public final class StatusReader implements AutoCloseable {
     public JsonNode call(ServerStatus server, String method, String path, String body)
             throws IOException, InterruptedException {
         try {
-            return client.send(method, api(server), path, body);
+            var call = new ApiCall(method, path, new TreeMap<>(), body.getBytes(UTF_8));
+            return AdminClient.read(client.on(server.name()).send(call), JsonNode.class);
         } catch (IOException e) {
-            throw new IOException(server.name() + ": " + e.getMessage(), e);
+            throw new IOException(server.name() + ": " + explain(e), e);
         }
     }
 
-    private static HostPort api(ServerStatus server) {
-        return HostPort.parse(server.apiAddress()).orElseThrow();
+    /** Whether the server's own port refuses connections, and not that of a balancer before it. */
+    private static boolean isRefused(Server server, IOException failure) {
+        if (server.endpoint().forwardTo().isPresent()) {
+            return failure instanceof ErrorResponseException response
+                    && response.reason().equals(ErrorResponseException.CONNECTION_REFUSED);
+        }
+        Throwable root = Throwables.getRootCause(failure);
+        // The JDK retries a refused connection on its closed channel, and reports that instead.
+        return hasCause(failure, ConnectException.class)
+                && (root instanceof ClosedChannelException
+                        || String.valueOf(root.getMessage()).contains("refused"));
+    }
+
+    private String explain(IOException failure) {
+        if (!(failure.getCause() instanceof ApiUnreachableException)) {
+            return failure.getMessage();
+        }
+        if (hasCause(failure, HttpTimeoutException.class)) {
+            return "no response within %d ms".formatted(timeout.toMillis());
+        }
+        Throwable root = Throwables.getRootCause(failure);
+        if (root instanceof CertificateNotYetValidException
+                || root instanceof CertificateExpiredException) {
+            return "its certificate is not valid by this machine's clock (%s); compare the clocks, and run `trireme certificates status` there"
+                    .formatted(root.getMessage());
+        }
+        return "no response: " + Objects.toString(root.getMessage(), "cannot connect");
+    }
+
+    private static boolean hasCause(Throwable failure, Class<? extends Throwable> type) {
+        return Throwables.getCausalChain(failure).stream().anyMatch(type::isInstance);
     }
 
     private static ServerStatus unreachable(Server server, State state, String reason) {

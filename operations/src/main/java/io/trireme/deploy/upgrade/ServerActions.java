@@ -1,13 +1,12 @@
 package io.trireme.deploy.upgrade;
 
+import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.backup.ScheduledBackups;
 import io.trireme.deploy.check.ClusterCheck;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.operations.Action;
 import io.trireme.deploy.operations.Attempt;
 import io.trireme.deploy.operations.TaskFailedException;
-import io.trireme.deploy.pki.ApiAccess;
-import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.deploy.wait.Wait;
 import io.trireme.store.LeadershipOutcome;
 import io.trireme.store.Store;
@@ -110,9 +109,9 @@ final class ServerActions {
 
     private Optional<String> findCheckFailure(String node)
             throws IOException, InterruptedException {
-        var admin = ClusterPki.admin(config.pkiDir()).require("copy the operator's admin.* there");
+        var admin = Endpoint.asAdmin(config.ownApi(), config.pkiDir());
         return new ClusterCheck(CHECK_TIMEOUT, new SecureRandom(), _ -> {})
-                .asAdmin(ApiAccess.of(config.ownApi(), admin), List.of(node)).nodes().stream()
+                .asAdmin(admin, List.of(node)).nodes().stream()
                         .flatMap(report -> report.failures().stream())
                         .map(
                                 one ->

@@ -1,7 +1,7 @@
 package io.trireme.deploy.upgrade;
 
+import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.operations.JsonClient;
 
 import tools.jackson.databind.json.JsonMapper;
 
@@ -9,12 +9,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Calls {@link UpgradeRoutes} on the servers of a connector. For one thread. */
+/** Calls {@link UpgradeRoutes} with a client, which it closes. For one thread. */
 public final class UpgradeClient implements AutoCloseable {
-    private final JsonClient json;
+    private final AdminClient json;
 
-    public UpgradeClient(JsonClient.Connector connector) {
-        this.json = new JsonClient(connector);
+    public UpgradeClient(AdminClient json) {
+        this.json = json;
     }
 
     public MachineFacts facts() throws IOException, InterruptedException {

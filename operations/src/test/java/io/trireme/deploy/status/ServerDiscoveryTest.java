@@ -3,6 +3,7 @@ package io.trireme.deploy.status;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trireme.client.tls.TlsContexts;
+import io.trireme.deploy.address.Membership;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.ports.FreePorts;
@@ -39,11 +40,11 @@ final class ServerDiscoveryTest {
                         .formatted(port));
         var admin = ClusterPki.openOrCreate(folder, Instant.now()).issueAdmin();
         var tls = TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
-        try (var client = new StatusClient(tls, StatusReader.TIMEOUT)) {
-            var servers = ServerDiscovery.of(ServerConfig.load(file, List.of()), client).servers();
-            assertEquals(
-                    List.of("a 127.0.0.11:" + port, "b 127.0.0.12:" + port),
-                    servers.stream().map(server -> server.name() + " " + server.api()).toList());
-        }
+        var servers =
+                Membership.discovery(ServerConfig.load(file, List.of()), tls, StatusReader.TIMEOUT)
+                        .servers();
+        assertEquals(
+                List.of("a 127.0.0.11:" + port, "b 127.0.0.12:" + port),
+                servers.stream().map(server -> server.name() + " " + server.api()).toList());
     }
 }

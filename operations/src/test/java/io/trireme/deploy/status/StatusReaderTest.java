@@ -7,8 +7,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 
+import io.trireme.deploy.admin.ServerDiscovery.Server;
 import io.trireme.deploy.config.HostPort;
-import io.trireme.deploy.status.ServerDiscovery.Server;
 import io.trireme.deploy.status.ServerStatus.State;
 import io.trireme.serving.http.TestPki;
 
@@ -35,7 +35,7 @@ final class StatusReaderTest {
         var failing = serve(() -> "failure " + failures.incrementAndGet());
         var servers = List.of(server("a", elected), server("b", failing));
 
-        try (var reader = StatusReader.of(() -> servers, PKI.clientTls(), Duration.ofMinutes(1))) {
+        try (var reader = StatusReader.of(() -> servers, Duration.ofMinutes(1))) {
             var status = reader.readWithAvailability();
 
             assertEquals(Optional.of("a"), status.raftLeader().map(ServerStatus::name));
@@ -73,7 +73,7 @@ final class StatusReaderTest {
     }
 
     private static Server server(String name, HttpsServer at) {
-        return new Server(
-                name, new HostPort("127.0.0.1", at.getAddress().getPort()), Optional.empty(), "");
+        return Server.at(
+                name, new HostPort("127.0.0.1", at.getAddress().getPort()), PKI.clientTls());
     }
 }

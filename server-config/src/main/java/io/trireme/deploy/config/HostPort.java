@@ -2,6 +2,7 @@ package io.trireme.deploy.config;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.util.Optional;
 
 /**
@@ -29,6 +30,10 @@ public record HostPort(String host, int port) {
         } catch (NumberFormatException _) {
             return Optional.empty();
         }
+    }
+
+    public URI url() {
+        return URI.create("https://" + this);
     }
 
     public InetSocketAddress socketAddress() {

@@ -4,8 +4,10 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
 import io.trireme.apiserver.ApiReply;
+import io.trireme.client.ApiCall;
 import io.trireme.client.ApiStream;
 import io.trireme.client.ApiUnreachableException;
+import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.history.HistoryRoutes;
 import io.trireme.deploy.scheduling.ExplainRoute;
 
@@ -147,7 +149,7 @@ public final class ConsoleProxy implements AutoCloseable {
         String path = uri.getRawPath();
         String target = uri.getRawQuery() == null ? path : path + "?" + uri.getRawQuery();
         String accept = exchange.getRequestHeaders().getFirst("Accept");
-        var call = upstreams.call(target).withHeader("accept", accept == null ? "*/*" : accept);
+        var call = ApiCall.get(target).withHeader("accept", accept == null ? "*/*" : accept);
         String failure = "";
         for (int attempt = 0; attempt < 2; attempt++) {
             URI upstream;
@@ -169,6 +171,9 @@ public final class ConsoleProxy implements AutoCloseable {
             } catch (ApiUnreachableException e) {
                 upstreams.failed(upstream);
                 failure = e.getMessage();
+            } catch (ConfigException e) {
+                failure = e.getMessage();
+                break;
             }
         }
         send(exchange, error(502, failure));

@@ -1,10 +1,10 @@
 package io.trireme.deploy.console;
 
 import io.trireme.client.ApiCall;
+import io.trireme.client.ApiTransport;
 import io.trireme.client.ApiUnreachableException;
-import io.trireme.client.http.HttpTransport;
-import io.trireme.client.http.HttpTransportConfig;
-import io.trireme.deploy.pki.ApiAccess;
+import io.trireme.deploy.admin.Endpoint;
+import io.trireme.deploy.admin.EndpointTransport;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +45,7 @@ public final class Upstreams {
 
     private static final int LEARNED_MAX = 16;
 
-    private final ApiAccess access;
+    private final Endpoint access;
     private final List<URI> configured;
     private final boolean learns;
     private final ReentrantLock searching = new ReentrantLock();
@@ -69,9 +69,9 @@ public final class Upstreams {
      * @param others addresses besides that of {@code access}
      * @param learns whether to add the addresses that the cluster reports
      */
-    public Upstreams(ApiAccess access, List<URI> others, boolean learns) {
+    public Upstreams(Endpoint access, List<URI> others, boolean learns) {
         this.access = access;
-        this.configured = Stream.concat(Stream.of(access.server()), others.stream()).toList();
+        this.configured = Stream.concat(access.servers().stream(), others.stream()).toList();
         this.learns = learns;
     }
 
@@ -92,11 +92,8 @@ public final class Upstreams {
      * @throws IOException if no server responds, accepts the credentials, or has the console's data
      */
     public void connect() throws IOException, InterruptedException {
-        // The HTTP client's own error would quote the token.
-        if (access.token().filter(token -> !token.matches("[ -~]+")).isPresent()) {
-            throw new IOException(
-                    "the kubeconfig's token has characters that a header cannot carry");
-        }
+        // Log in first, so that a failure is not taken for that of a server.
+        var _ = access.credentials().current();
         Probe best;
         try {
             best = search(GRACE);
@@ -200,7 +197,7 @@ public final class Upstreams {
     /** Always returns, because a search waits for its result. */
     private Probe probe(URI server) {
         try (var transport = transport(server, RESPONSE_LIMIT)) {
-            var response = transport.call(call(CLUSTER));
+            var response = transport.call(ApiCall.get(CLUSTER));
             Health health = Health.ERROR;
             if (response.success()) {
                 boolean quorum = hasQuorum(learnFrom(parse(response.body())));
@@ -239,16 +236,9 @@ public final class Upstreams {
     }
 
     /** Each request gets a connection of its own, so none waits on that of a silent server. */
-    HttpTransport transport(URI server, Duration idleLimit) {
-        return new HttpTransport(
-                HttpTransportConfig.of(List.of(server), access.tls())
-                        .withLimits(CONNECT_LIMIT, RESPONSE_LIMIT, idleLimit));
-    }
-
-    ApiCall call(String target) {
-        var call = ApiCall.get(target);
-        return access.token()
-                .map(token -> call.withHeader("authorization", "Bearer " + token))
-                .orElse(call);
+    ApiTransport transport(URI server, Duration idleLimit) {
+        return new EndpointTransport(
+                access.at(List.of(server)),
+                config -> config.withLimits(CONNECT_LIMIT, RESPONSE_LIMIT, idleLimit));
     }
 }

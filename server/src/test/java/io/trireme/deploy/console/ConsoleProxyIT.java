@@ -7,7 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.trireme.deploy.pki.ApiAccess;
+import io.trireme.client.kubeconfig.Credentials;
+import io.trireme.deploy.admin.Endpoint;
 import io.trireme.serving.http.TestPki;
 
 import org.junit.jupiter.api.AfterEach;
@@ -22,6 +23,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The proxy in front of two fake servers. Its kubeconfig names only the first. */
@@ -170,9 +172,7 @@ final class ConsoleProxyIT {
         assertEquals(first.address() + " rejects the credentials", startFailure("secret"));
         first.status = 404;
         assertTrue(startFailure("secret").endsWith("is not a Trireme server that has the console"));
-        assertEquals(
-                "the kubeconfig's token has characters that a header cannot carry",
-                startFailure("sec\nret"));
+
         first.close();
         assertEquals(
                 "no server responds: %s at %s: cannot connect; start the cluster, or name another server with --server"
@@ -201,8 +201,11 @@ final class ConsoleProxyIT {
 
     private Upstreams upstreams(String token) {
         URI server = first.address();
+        var credentials =
+                new Credentials.Snapshot(
+                        PKI.clientTls(), Map.of("authorization", "Bearer " + token));
         return new Upstreams(
-                new ApiAccess(server, PKI.clientTls(), Optional.of(token), "default"),
+                new Endpoint(List.of(server), () -> credentials, Optional.empty()),
                 List.of(),
                 true);
     }

@@ -1,6 +1,7 @@
 package io.trireme.deploy.host.settings;
 
 import io.trireme.api.io.Durable;
+import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.config.ClusterSettings;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.SettingsCopy;
@@ -8,7 +9,6 @@ import io.trireme.deploy.host.Host;
 import io.trireme.deploy.host.HostExtension;
 import io.trireme.deploy.operations.Action;
 import io.trireme.deploy.operations.Attempt;
-import io.trireme.deploy.operations.JsonClient;
 import io.trireme.deploy.operations.OperationsClient;
 import io.trireme.deploy.operations.Restarts;
 import io.trireme.deploy.operations.TaskFailedException;
@@ -40,7 +40,7 @@ public final class SettingsRestart implements HostExtension {
 
     public SettingsRestart(Host host) {
         this.host = host;
-        this.operations = new OperationsClient(new JsonClient(host.connector()));
+        this.operations = new OperationsClient(new AdminClient(host.connector()));
     }
 
     @Override

@@ -1,13 +1,12 @@
 package io.trireme.deploy.host.upgrade;
 
-import io.trireme.client.http.HttpTransportConfig;
+import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.cluster.ClusterLayout;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigSource;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.host.Host;
-import io.trireme.deploy.pki.ApiAccess;
-import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.deploy.upgrade.UpgradeClient;
 
 import java.io.IOException;
@@ -23,7 +22,10 @@ final class ClusterProbe implements Watchdog.Probe {
         this.host = host;
         this.client =
                 new UpgradeClient(
-                        host.serverConfig().isPresent() ? this::findOwnServer : host.connector());
+                        new AdminClient(
+                                host.serverConfig().isPresent()
+                                        ? this::findOwnServer
+                                        : host.connector()));
     }
 
     @Override
@@ -36,7 +38,7 @@ final class ClusterProbe implements Watchdog.Probe {
     }
 
     /** The servers of a local cluster may listen in a network of their own. */
-    private HttpTransportConfig findOwnServer() throws IOException {
+    private Endpoint findOwnServer() throws IOException {
         var config = new ConfigSource(host.serverConfig().orElseThrow(), List.of()).loadForAccess();
         HostPort api = config.ownApi();
         if (host.localCluster().isPresent()) {
@@ -45,11 +47,6 @@ final class ClusterProbe implements Watchdog.Probe {
                 api = server.name().equals(host.name()) ? server.api() : api;
             }
         }
-        var access =
-                ApiAccess.of(
-                        api,
-                        ClusterPki.admin(config.pkiDir())
-                                .require("copy the operator's admin.* there"));
-        return HttpTransportConfig.of(List.of(access.server()), access.tls());
+        return Endpoint.asAdmin(api, config.pkiDir());
     }
 }

@@ -1,8 +1,9 @@
 package io.trireme.deploy.host.upgrade;
 
 import io.trireme.api.io.Durable;
-import io.trireme.client.http.HttpTransportConfig;
-import io.trireme.deploy.operations.JsonClient;
+import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.admin.ClientErrorException;
+import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.operations.TaskFailedException;
 import io.trireme.deploy.upgrade.PackageInfo;
 import io.trireme.deploy.upgrade.UpgradeClient;
@@ -19,7 +20,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The download of a package from the servers, a part at a time. */
-record PackageDownload(JsonClient.Connector connector, String sha256, long bytes) {
+record PackageDownload(AdminClient.Connector connector, String sha256, long bytes) {
 
     /**
      * Tries one server after another, unless the file has the digest already.
@@ -31,21 +32,20 @@ record PackageDownload(JsonClient.Connector connector, String sha256, long bytes
         if (isIntact(file)) {
             return;
         }
-        HttpTransportConfig cluster = connector.find();
+        Endpoint cluster = connector.find();
         var servers = new ArrayList<>(cluster.servers());
         Collections.rotate(servers, machine.hashCode());
         Optional<IOException> unreachable = Optional.empty();
         String rejected = "";
         for (URI server : servers) {
             try (var client =
-                    new UpgradeClient(
-                            () -> HttpTransportConfig.of(List.of(server), cluster.tls()))) {
+                    new UpgradeClient(new AdminClient(() -> cluster.at(List.of(server))))) {
                 copy(client, file, progress);
                 if (isIntact(file)) {
                     return;
                 }
                 rejected = "the copy from " + server + " does not have the SHA-256 of the plan";
-            } catch (JsonClient.RejectedException e) {
+            } catch (ClientErrorException e) {
                 rejected = server + ": " + e.getMessage();
             } catch (IOException e) {
                 unreachable = Optional.of(e);

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.host.Host;
 import io.trireme.deploy.install.Service;
 import io.trireme.deploy.operations.Attempt;
-import io.trireme.deploy.operations.JsonClient;
 import io.trireme.deploy.operations.Task;
 import io.trireme.deploy.operations.TaskFailedException;
 import io.trireme.deploy.operations.TaskSource;
@@ -337,7 +337,7 @@ final class UpgradeExtensionTest {
         }
 
         @Override
-        public JsonClient.Connector connector() {
+        public AdminClient.Connector connector() {
             return () -> {
                 throw new IOException("no server");
             };

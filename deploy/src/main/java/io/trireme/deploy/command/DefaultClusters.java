@@ -1,0 +1,117 @@
+package io.trireme.deploy.command;
+
+import io.trireme.deploy.cluster.ClusterLayout;
+import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.DefaultCluster;
+import io.trireme.deploy.config.ShellText;
+import io.trireme.deploy.install.MachineFiles;
+import io.trireme.deploy.pki.ClusterPki;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The clusters that a command without flags could mean.
+ *
+ * @param local the directory of {@code trireme up}
+ */
+record DefaultClusters(Path local, MachineFiles machine, Map<String, String> environment) {
+    static DefaultClusters ofThisProcess() {
+        return new DefaultClusters(
+                DefaultCluster.directory(), MachineFiles.SYSTEM, System.getenv());
+    }
+
+    /** The local cluster and this machine's server, in the order of their precedence. */
+    List<OwnCluster> own() throws IOException {
+        var own = new ArrayList<OwnCluster>();
+        // A directory that has lost its cluster is an error on a server, and never selects that
+        // server.
+        boolean server = !Files.notExists(machine.serverConfig()) && !machine.isWorker();
+        if (Files.exists(local) && (server || ClusterLayout.find(local).isPresent())) {
+            own.add(localIn(local));
+        }
+        if (server) {
+            own.add(new OwnCluster.OfServer(machine.serverConfig()));
+        }
+        return own;
+    }
+
+    /** The cluster that a kubeconfig names, if this user can read its files. */
+    Optional<OwnCluster> findOwn(NamedKubeconfig kubeconfig) {
+        try {
+            for (OwnCluster cluster : own()) {
+                if (kubeconfig.names(cluster)
+                        && Files.isReadable(ClusterPki.admin(cluster.pkiDir()).key())) {
+                    return Optional.of(cluster);
+                }
+            }
+        } catch (ConfigException | IOException _) {
+            // The kubeconfig works without files that are damaged, or another user's.
+        }
+        return Optional.empty();
+    }
+
+    static OwnCluster.Local localIn(Path directory) throws IOException {
+        return new OwnCluster.Local(
+                LocalCluster.require(
+                        ClusterOptions.place(Optional.of(directory), Optional.empty())));
+    }
+
+    boolean isWorker() {
+        return !Files.exists(local) && machine.isWorker();
+    }
+
+    boolean hasKubeconfigVariable() {
+        return !environment.getOrDefault("KUBECONFIG", "").isBlank();
+    }
+
+    /**
+     * The files of {@code KUBECONFIG} if that is set, else {@code ~/.kube/config}. As for kubectl,
+     * missing files are skipped.
+     */
+    List<Path> kubeconfigs() {
+        Stream<Path> files =
+                hasKubeconfigVariable()
+                        ? Stream.of(environment.get("KUBECONFIG").split(File.pathSeparator))
+                                .filter(name -> !name.isBlank())
+                                .map(Path::of)
+                        : Stream.of(
+                                Path.of(
+                                        environment.getOrDefault(
+                                                "HOME", System.getProperty("user.home")),
+                                        ".kube",
+                                        "config"));
+        return files.filter(Files::exists).toList();
+    }
+
+    /** Describes the clusters that could be meant besides the first of {@link #own}. */
+    List<String> others(List<OwnCluster> own) {
+        var others = new ArrayList<String>();
+        if (own.size() > 1) {
+            others.add("this machine's server (--config " + machine.serverConfig() + ")");
+        }
+        try {
+            if (!kubeconfigs().isEmpty()) {
+                var usual = NamedKubeconfig.read(kubeconfigs(), Optional.empty());
+                if (!usual.names(own.getFirst())) {
+                    others.add(
+                            "%s (--context %s)"
+                                    .formatted(
+                                            usual.server().url(),
+                                            ShellText.quoted(usual.context().name())));
+                }
+            }
+        } catch (ConfigException | IOException _) {
+            // A kubeconfig that is not used must not fail the command.
+        }
+        return others;
+    }
+}

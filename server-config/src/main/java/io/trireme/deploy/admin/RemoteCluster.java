@@ -1,0 +1,109 @@
+package io.trireme.deploy.admin;
+
+import io.trireme.client.ApiCall;
+import io.trireme.client.ApiResponse;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.HostPort;
+
+import tools.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * A cluster that is known by a kubeconfig's one address, which may be the only one in reach.
+ *
+ * <p>A request for one server goes to that address too, and is forwarded. Only if the address is a
+ * server's own do the other servers stand in for it while it is down.
+ */
+public final class RemoteCluster implements AdminClient.Connector, ServerDiscovery {
+    private final Endpoint named;
+    private final Duration timeout;
+
+    /** The named address, and then those that stand in for it. Empty until the first response. */
+    private volatile List<URI> addresses = List.of();
+
+    /**
+     * @param named has one address, with a port
+     */
+    public RemoteCluster(Endpoint named, Duration timeout) {
+        this.named = named;
+        this.timeout = timeout;
+    }
+
+    @Override
+    public Endpoint find() throws IOException, InterruptedException {
+        if (!addresses.isEmpty()) {
+            return named.at(addresses);
+        }
+        try {
+            var _ = servers();
+        } catch (ClientErrorException _) {
+            // A user who may not list the servers can still use the named address.
+            addresses = named.servers();
+        }
+        return named;
+    }
+
+    @Override
+    public List<Server> servers() throws IOException, InterruptedException {
+        ApiResponse response = readCluster();
+        JsonNode cluster = AdminClient.read(response, JsonNode.class);
+        HostPort entry = HostPort.parse(named.servers().getFirst().toString()).orElseThrow();
+        var apis = new TreeMap<String, HostPort>();
+        for (JsonNode server : cluster.path("servers")) {
+            apis.put(
+                    server.path("name").asString(""),
+                    HostPort.parse(server.path("apiUrl").asString("")).orElse(entry));
+        }
+        boolean namesServer =
+                apis.values().stream()
+                        .map(HostPort::socketAddress)
+                        .anyMatch(entry.socketAddress()::equals);
+        addresses =
+                namesServer
+                        ? Stream.concat(Stream.of(entry), apis.values().stream())
+                                .distinct()
+                                .map(HostPort::url)
+                                .toList()
+                        : named.servers();
+        // Servers of 0.3.0 do not forward, so each must be in reach.
+        boolean forwards = response.headers().containsKey(AdminClient.SERVER_HEADER);
+        var servers = new ArrayList<Server>();
+        apis.forEach(
+                (name, api) -> {
+                    Endpoint endpoint =
+                            forwards
+                                    ? new Endpoint(
+                                            addresses, named.credentials(), Optional.of(name))
+                                    : named.at(List.of(api.url()));
+                    servers.add(new Server(name, api, endpoint, Optional.empty(), ""));
+                });
+        return servers;
+    }
+
+    private ApiResponse readCluster() throws IOException, InterruptedException {
+        try (var client =
+                new AdminClient(addresses.isEmpty() ? named : named.at(addresses), timeout)) {
+            return client.send(ApiCall.get("/trireme/v1/cluster"));
+        } catch (ErrorResponseException e) {
+            URI url = named.servers().getFirst();
+            if (e.code() == 401) {
+                throw new ConfigException(url + " rejects the kubeconfig's credentials", e);
+            }
+            if (e.code() == 404) {
+                throw new ConfigException(
+                        url
+                                + " is not a Trireme server, or too old to be administered with a kubeconfig",
+                        e);
+            }
+            throw e;
+        }
+    }
+}
