@@ -28,7 +28,8 @@ class ArchitectureTest {
     static final ArchRule ONLY_HTTP_USES_THE_NETWORK =
             noClasses()
                     .that()
-                    .resideOutsideOfPackages("..client.http..", "..client.tls..")
+                    .resideOutsideOfPackages(
+                            "..client.http..", "..client.tls..", "..client.kubeconfig..")
                     .should()
                     .dependOnClassesThat()
                     .resideInAnyPackage("java.net.http..", "javax.net..", "java.nio.channels..");

@@ -28,17 +28,24 @@ public final class IdentityHeaders {
     private IdentityHeaders() {}
 
     static HttpHeaders of(User user) {
-        var headers = HttpHeaders.builder().add(USER, encoded(user.name()));
+        return of(user, "X-Remote-");
+    }
+
+    /** The headers with which a caller that may impersonate acts as this user. */
+    public static HttpHeaders impersonating(User user) {
+        return of(user, "Impersonate-");
+    }
+
+    private static HttpHeaders of(User user, String prefix) {
+        var headers = HttpHeaders.builder().add(prefix + "User", encoded(user.name()));
         if (!user.uid().isEmpty()) {
-            headers.add(UID, encoded(user.uid()));
+            headers.add(prefix + "Uid", encoded(user.uid()));
         }
-        user.groups().forEach(group -> headers.add(GROUP, encoded(group)));
-        user.extra()
-                .forEach(
-                        (key, values) ->
-                                values.forEach(
-                                        value ->
-                                                headers.add(EXTRA + escaped(key), encoded(value))));
+        user.groups().forEach(group -> headers.add(prefix + "Group", encoded(group)));
+        for (var extra : user.extra().entrySet()) {
+            String name = prefix + "Extra-" + escaped(extra.getKey());
+            extra.getValue().forEach(value -> headers.add(name, encoded(value)));
+        }
         return headers.build();
     }
 

@@ -1,6 +1,7 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.install.InstalledServices;
 import io.trireme.deploy.install.MachineFiles;
 import io.trireme.deploy.operations.OperationStatus;
@@ -132,6 +133,10 @@ public final class OperationCommand implements Runnable {
             },
             mixinStandardHelpOptions = true)
     int enable() throws IOException, InterruptedException {
+        if (cluster.isNamed() && cluster.serverFile().isEmpty()) {
+            throw new ConfigException(
+                    "this command changes this machine, and a local cluster does not need it");
+        }
         new InstalledServices(MachineFiles.SYSTEM).enableRunner();
         out().println("Operations can now restart this machine's server and agent.");
         out().flush();

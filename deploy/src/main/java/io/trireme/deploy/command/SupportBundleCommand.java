@@ -5,6 +5,7 @@ import io.trireme.deploy.install.MachineBundle;
 import io.trireme.deploy.install.MachineFiles;
 import io.trireme.deploy.localnodes.LocalBundle;
 import io.trireme.deploy.status.StatusTable;
+import io.trireme.deploy.support.ApiItems;
 import io.trireme.deploy.support.BundleItem;
 import io.trireme.deploy.support.SupportBundle;
 
@@ -52,7 +53,7 @@ public final class SupportBundleCommand implements Callable<Integer> {
     private Duration timeout = Duration.ofSeconds(60);
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
         String time = InstantSource.system().instant().toString().replaceAll("[-:]|\\.\\d+", "");
         Path target = file == null ? Path.of("trireme-support-" + time + ".zip") : file;
         var report = new SupportBundle(timeout).write(target, items());
@@ -67,14 +68,21 @@ public final class SupportBundleCommand implements Callable<Integer> {
                     "%d could not be collected; its %s says why.%n",
                     report.missing().size(), SupportBundle.INDEX);
         }
+        if (!cluster.isWorker() && cluster.isRemote()) {
+            out.println(
+                    "It has only what the API reports. For a machine's logs, run this command there.");
+        }
         out.println("It has names, addresses and logs, so read it before you share it.");
         return 0;
     }
 
-    private List<BundleItem> items() throws IOException {
+    private List<BundleItem> items() throws IOException, InterruptedException {
         if (cluster.isWorker()) {
             return MachineBundle.items(
                     MachineFiles.SYSTEM, Optional.empty(), MachineRun::parseAgent);
+        }
+        if (cluster.isRemote()) {
+            return remoteItems();
         }
         Optional<Path> server = cluster.serverFile();
         if (server.isPresent() && !Files.isReadable(server.get())) {
@@ -86,6 +94,21 @@ public final class SupportBundleCommand implements Callable<Integer> {
                 server.isPresent()
                         ? MachineBundle.items(MachineFiles.SYSTEM, server, MachineRun::parseAgent)
                         : LocalBundle.items(cluster.local()));
+        return items;
+    }
+
+    private List<BundleItem> remoteItems() throws IOException, InterruptedException {
+        var items = new ArrayList<>(List.of(new BundleItem("status.txt", this::status)));
+        try (var client = cluster.client()) {
+            for (var server : client.servers()) {
+                // A name from the network must not choose a path in the archive.
+                items.addAll(
+                        ApiItems.reports(
+                                server.name().replaceAll("[^\\w-]", "_"), server::endpoint));
+            }
+        }
+        items.addAll(ApiItems.health("api", cluster::endpoint));
+        items.addAll(ApiItems.cluster(cluster::endpoint));
         return items;
     }
 

@@ -1,15 +1,17 @@
 package io.trireme.deploy.command;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.trireme.api.names.Names;
-import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
+import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ShellText;
 import io.trireme.deploy.join.ClusterTokens;
-import io.trireme.deploy.join.JoinObjects;
 import io.trireme.deploy.join.JoinToken;
 import io.trireme.deploy.join.KubeconfigText;
+import io.trireme.deploy.join.TokenRoute;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,9 +22,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.nio.file.Files;
+import java.net.URI;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
@@ -52,13 +53,13 @@ public final class TokenCommand {
         @Mixin private TimeoutOption timeoutOption;
 
         interface Call<T> {
-            T run(ApiClient admin, OwnCluster endpoint) throws IOException, InterruptedException;
+            T run(AdminClient admin) throws IOException, InterruptedException;
         }
 
         <T> T call(String goal, Call<T> call) throws IOException, InterruptedException {
-            var endpoint = cluster.own();
+
             try (var client = cluster.client(timeoutOption.orElse(Duration.ofSeconds(30)))) {
-                return call.run(client.api(), endpoint);
+                return call.run(client);
             } catch (ApiUnreachableException | ApiClientException e) {
                 throw new IOException("cannot " + goal + ": " + e.getMessage(), e);
             }
@@ -130,40 +131,44 @@ public final class TokenCommand {
                         spec.commandLine(),
                         "--node must be a node's name, as `kubectl get nodes` shows it");
             }
-            Optional<Instant> expiration =
-                    Lifetime.parse(spec, ttl).map(InstantSource.system().instant()::plus);
-            Report report =
-                    connection.call(
-                            "create a token",
-                            (admin, endpoint) -> {
-                                JoinObjects.ensure(
-                                        admin, endpoint.advertised().getFirst(), endpoint.ca());
-                                JoinToken token =
-                                        new ClusterTokens(admin, endpoint.pkiDir())
-                                                .create(server, expiration, node);
-                                return new Report(
-                                        token.bootstrap().id(),
-                                        token.text(),
-                                        token.bootstrap().text(),
-                                        token.caHash().toString(),
-                                        usage(token, endpoint));
-                            });
+            var request = new TokenRoute.Request(server, Lifetime.parse(spec, ttl), node);
+            TokenRoute.Created created =
+                    connection.call("create a token", admin -> create(request, admin));
+            JoinToken token = JoinToken.parse(created.token());
+            var report =
+                    new Report(
+                            token.bootstrap().id(),
+                            token.text(),
+                            token.bootstrap().text(),
+                            token.caHash().toString(),
+                            usage(token, created));
             return connection.print(report, report.usage());
         }
 
-        private String usage(JoinToken token, OwnCluster endpoint) throws IOException {
-            HostPort first = endpoint.advertised().getFirst();
+        /** With the cluster's files it needs no route, which servers of 0.3.0 lack. */
+        private TokenRoute.Created create(TokenRoute.Request request, AdminClient admin)
+                throws IOException, InterruptedException {
+            ClusterTarget cluster = connection.cluster;
+            return cluster.isRemote()
+                    ? admin.post(TokenRoute.PATH, request, TokenRoute.Created.class)
+                    : request.create(
+                            admin.api(),
+                            cluster.pkiDir(),
+                            cluster.own().advertised(),
+                            InstantSource.system().instant());
+        }
+
+        private String usage(JoinToken token, TokenRoute.Created created) {
+            HostPort first = HostPort.parse(created.servers().getFirst().toString()).orElseThrow();
             if (server || worker) {
                 return token.command(first);
             }
             if (kubelet) {
-                return new KubeconfigText("https://" + first, Files.readAllBytes(endpoint.ca()))
+                return new KubeconfigText("https://" + first, created.ca().getBytes(UTF_8))
                         .withToken("kubelet-bootstrap", token.bootstrap().text());
             }
             String urls =
-                    endpoint.advertised().stream()
-                            .map(api -> "https://" + api)
-                            .collect(Collectors.joining(","));
+                    created.servers().stream().map(URI::toString).collect(Collectors.joining(","));
             return "trireme agent --server %s --token %s --ca-hash %s --data-dir /var/lib/trireme-agent"
                     .formatted(ShellText.quoted(urls), token.bootstrap().text(), token.caHash());
         }
@@ -182,10 +187,7 @@ public final class TokenCommand {
         @Override
         public Integer call() throws IOException, InterruptedException {
             var tokens =
-                    connection.call(
-                            "list the tokens",
-                            (admin, endpoint) ->
-                                    new ClusterTokens(admin, endpoint.pkiDir()).list());
+                    connection.call("list the tokens", admin -> ClusterTokens.list(admin.api()));
             var table = new StringBuilder(ROW.formatted("ID", "JOINS", "EXPIRES"));
             tokens.forEach(
                     token ->
@@ -223,8 +225,7 @@ public final class TokenCommand {
                         "a token's ID is six lowercase letters or digits; see: trireme token list");
             }
             if (!connection.call(
-                    "revoke the token",
-                    (admin, endpoint) -> new ClusterTokens(admin, endpoint.pkiDir()).revoke(id))) {
+                    "revoke the token", admin -> ClusterTokens.revoke(admin.api(), id))) {
                 throw new IOException("there is no token " + id + "; see: trireme token list");
             }
             return connection.print(Map.of("revoked", id), "Token " + id + " is revoked.");

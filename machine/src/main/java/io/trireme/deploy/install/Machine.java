@@ -279,7 +279,7 @@ public final class Machine implements AutoCloseable {
                     waiter.get("a token", () -> tokens.create(false, expiration, Optional.of(name)))
                             .bootstrap();
             startNode(env, token);
-            waiter.until("a token's deletion", () -> tokens.revoke(token.id()));
+            waiter.until("a token's deletion", () -> ClusterTokens.revoke(admin.api(), token.id()));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.trireme.deploy.install;
 
+import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.support.ApiItems;
@@ -66,10 +68,10 @@ public final class MachineBundle {
     private void addServer(Path file) {
         items.add(BundleItem.ofSettings("server/server.yaml", file));
         addService(Service.SERVER);
-        ApiItems.Connector admin =
+        AdminClient.Connector admin =
                 () -> {
                     var config = ServerConfig.load(file, List.of());
-                    return ApiItems.Endpoint.asAdmin(
+                    return ApiItems.asAdmin(
                             List.of(config.apiBind().reachedHere()), config.pkiDir());
                 };
         items.addAll(ApiItems.server("server", admin));
@@ -86,7 +88,7 @@ public final class MachineBundle {
                     ApiItems.node(
                             agent.nodeName(),
                             () ->
-                                    new ApiItems.Endpoint(
+                                    Endpoint.of(
                                             Machine.serversOf(agent),
                                             access.findTls()
                                                     .orElseThrow(

@@ -1,5 +1,6 @@
 package io.trireme.deploy.localnodes;
 
+import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.cluster.ClusterLayout;
 import io.trireme.deploy.cluster.ClusterProcesses;
 import io.trireme.deploy.cluster.LocalCluster;
@@ -55,10 +56,10 @@ public final class LocalBundle {
         return items;
     }
 
-    private static ApiItems.Connector admin(
+    private static AdminClient.Connector admin(
             LocalCluster cluster, List<ClusterLayout.Member> servers) {
         return () ->
-                ApiItems.Endpoint.asAdmin(
+                ApiItems.asAdmin(
                         servers.stream().map(ClusterLayout.Member::api).toList(),
                         cluster.admin().ca().getParent());
     }

@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiResponse;
-import io.trireme.client.http.HttpTransport;
-import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.json.StatusReader;
+import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.admin.AdminClient.Connector;
+import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.config.HostPort;
-import io.trireme.deploy.join.JoinClient;
 import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.node.agent.AgentAccess;
 
@@ -17,16 +17,15 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import javax.net.ssl.SSLContext;
-
-/** The items that come from API servers. */
+/**
+ * The items that come from API servers. Each connects by itself, so that a damaged configuration
+ * fails only those items.
+ */
 public final class ApiItems {
     private static final String TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io";
     private static final String ROWS = "includeObject=None&limit=2000";
@@ -35,33 +34,41 @@ public final class ApiItems {
     private static final String WARNINGS =
             "fieldSelector=type=Warning,reason!=Unhealthy,reason!=ProbeWarning,reason!=FailedPostStartHook,reason!=FailedPreStopHook";
 
-    /** Each item connects by itself, so that a damaged configuration fails only those items. */
-    @FunctionalInterface
-    public interface Connector {
-        Endpoint find() throws IOException;
-    }
-
-    /** Servers, and the credentials for them. */
-    public record Endpoint(List<URI> servers, SSLContext tls) {
-        public static Endpoint asAdmin(List<HostPort> servers, Path pkiDir) throws IOException {
-            var admin = ClusterPki.admin(pkiDir).require("copy the operator's admin.* there");
-            return new Endpoint(
-                    servers.stream().map(JoinClient::url).toList(),
-                    AgentAccess.mutualTls(admin.ca(), admin.certificate(), admin.key()));
-        }
-    }
-
     private ApiItems() {}
+
+    /**
+     * It accepts a server whose certificate lacks its address, which may be the fault to report.
+     */
+    public static Endpoint asAdmin(List<HostPort> servers, Path pkiDir) throws IOException {
+        var admin = ClusterPki.admin(pkiDir).require("copy the operator's admin.* there");
+        return Endpoint.of(
+                servers.stream().map(HostPort::url).toList(),
+                AgentAccess.mutualTls(admin.ca(), admin.certificate(), admin.key()));
+    }
 
     /** The reports that a server has in memory, also without a quorum. */
     public static List<BundleItem> server(String directory, Connector server) {
-        var items = new ArrayList<BundleItem>();
-        for (String route : List.of("status", "cluster", "members", "events")) {
-            items.add(text(directory + "/" + route + ".json", server, "/trireme/v1/" + route));
-        }
-        items.add(text(directory + "/metrics.txt", server, "/metrics"));
-        items.add(readiness(directory, server));
-        return items;
+        return Stream.concat(
+                        reports(directory, server).stream(), health(directory, server).stream())
+                .toList();
+    }
+
+    /** The part of {@link #server} that another server can forward. */
+    public static List<BundleItem> reports(String directory, Connector server) {
+        return Stream.of("status", "cluster", "members", "events")
+                .map(
+                        route ->
+                                text(
+                                        directory + "/" + route + ".json",
+                                        server,
+                                        "/trireme/v1/" + route))
+                .toList();
+    }
+
+    /** The metrics and the readiness of the server that responds. */
+    public static List<BundleItem> health(String directory, Connector server) {
+        return List.of(
+                text(directory + "/metrics.txt", server, "/metrics"), readiness(directory, server));
     }
 
     /** Summaries of the cluster's objects, which need a quorum. */
@@ -159,11 +166,7 @@ public final class ApiItems {
 
     private static ApiResponse call(Connector api, ApiCall call)
             throws IOException, InterruptedException {
-        Endpoint endpoint = api.find();
-        var config =
-                HttpTransportConfig.of(endpoint.servers(), endpoint.tls())
-                        .withLimits(BundleItem.TIMEOUT, BundleItem.TIMEOUT, BundleItem.TIMEOUT);
-        try (var transport = new HttpTransport(config)) {
+        try (var transport = new AdminClient(api.find(), BundleItem.TIMEOUT)) {
             return transport.call(call);
         }
     }

@@ -108,7 +108,7 @@ public final class ClusterTokens {
         return CaHash.of(Pem.certificates(Files.readAllBytes(ca)).getFirst());
     }
 
-    public List<Listed> list() throws InterruptedException {
+    public static List<Listed> list(ApiClient admin) throws InterruptedException {
         return admin
                 .resource(Secret.class)
                 .list(NAMESPACE, new ListOptions("", "type=" + TYPE, 0, ""))
@@ -133,7 +133,7 @@ public final class ClusterTokens {
     }
 
     /** Returns false if there is no such token. Machines that have joined stay. */
-    public boolean revoke(String id) throws InterruptedException {
+    public static boolean revoke(ApiClient admin, String id) throws InterruptedException {
         try {
             admin.resource(Secret.class).delete(NAMESPACE, secretName(id), DeleteOptions.DEFAULT);
             return true;

@@ -19,6 +19,7 @@ record AdministratorRoutes(Authorizer authorizer) {
     /** Every method but GET is guarded, at these paths and below them. */
     private static final List<String> GUARDED =
             List.of(
+                    "/trireme/v1/tokens",
                     "/trireme/v1/operations",
                     "/trireme/v1/upgrade",
                     "/trireme/v1/secrets",

@@ -39,6 +39,7 @@ import io.trireme.deploy.history.HistoryRoutes;
 import io.trireme.deploy.images.ImageSourcesRoute;
 import io.trireme.deploy.join.ClusterInfoAddress;
 import io.trireme.deploy.join.JoinRoutes;
+import io.trireme.deploy.join.TokenRoute;
 import io.trireme.deploy.loopback.LoopbackTransport;
 import io.trireme.deploy.monitoring.MonitoringRoutes;
 import io.trireme.deploy.monitoring.ResourceMetrics;
@@ -289,7 +290,11 @@ public final class Server implements AutoCloseable {
         routes = monitoring.before(routes);
         routes = joins.before(routes);
         routes = operations.before(routes);
+        routes = new TokenRoute(config, admin::join, clock).before(routes);
         routes = new AdministratorRoutes(resources.authorizer()).before(routes);
+        routes =
+                new PeerForwarding(config, store.members(), monitoring::findApi, metrics)
+                        .before(routes);
         var positions = new NodePositions(timeline);
         monitor.extendDocuments(positions::addWarnings);
         // Before the API server, so that it closes after the clients have been sent away.
