@@ -17,6 +17,7 @@ import io.trireme.api.pem.Pem;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.tls.TlsContexts;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
@@ -292,7 +293,7 @@ final class JoinProtocolIT {
         Files.delete(pki.resolve("raft-ca.key"));
         var thrown =
                 assertThrows(
-                        ConfigException.class,
+                        RejectedException.class,
                         () -> new ClusterTokens(admin.api(), pki).create(true, Optional.empty()));
         assertTrue(
                 thrown.getMessage().contains("lacks raft-ca.key; copy them there"),

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.install.OldServers;
@@ -90,7 +90,7 @@ final class OldServersIT {
 
             assertDoesNotThrow(() -> old.requireNoQuorumWith(elsewhere));
             String message =
-                    assertThrows(ConfigException.class, () -> old.requireNoQuorumWith(restored))
+                    assertThrows(RejectedException.class, () -> old.requireNoQuorumWith(restored))
                             .getMessage();
             assertTrue(message.contains("`trireme store member remove server-1`"), message);
 

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
 
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.deploy.store.StoreSettings;
@@ -220,7 +220,7 @@ final class StoreBackupIT {
         Path half = Files.createDirectory(folder.resolve("half"));
         Files.writeString(half.resolve("restoring"), "");
         var refused =
-                assertThrows(ConfigException.class, () -> LocalCluster.forThisProcess(half, 1));
+                assertThrows(RejectedException.class, () -> LocalCluster.forThisProcess(half, 1));
         assertTrue(refused.getMessage().contains("did not finish"), refused.getMessage());
     }
 

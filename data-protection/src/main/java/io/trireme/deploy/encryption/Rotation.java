@@ -1,6 +1,6 @@
 package io.trireme.deploy.encryption;
 
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.encryption.Keyring.DataKey;
 import io.trireme.deploy.encryption.Keyring.Phase;
 import io.trireme.deploy.pki.EncryptionKey;
@@ -217,13 +217,13 @@ final class Rotation {
      * Begins a generation, and returns its number.
      *
      * @param keyId the encryption key to change to
-     * @throws ConfigException if the cluster version or a member's keys do not allow it
+     * @throws RejectedException if the cluster version or a member's keys do not allow it
      */
     long rotate(Optional<String> keyId) {
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             Codec codec = keys.refresh(Consistency.LINEARIZABLE);
             if (!isAllowed()) {
-                throw new ConfigException(SecretsStatus.VERSION_TOO_LOW);
+                throw new RejectedException(SecretsStatus.VERSION_TOO_LOW);
             }
             Agreement agreement = agreement(Consistency.LINEARIZABLE);
             Optional<EncryptionKey> key =
@@ -232,23 +232,23 @@ final class Rotation {
                             : findKey(codec.keyring(), agreement);
             Keyring next = next(codec.keyring(), key, agreement);
             if (key.isEmpty() && Keyring.findSecretsRule(next.rules()).isEmpty()) {
-                throw new ConfigException(
+                throw new RejectedException(
                         "the servers have no encryption key in common; run `trireme secrets rotate --new-key`");
             }
             if (replace(codec, next)) {
                 return next.generation();
             }
         }
-        throw new ConfigException("other rotations keep starting; try again");
+        throw new RejectedException("other rotations keep starting; try again");
     }
 
     private EncryptionKey requireEverywhere(String id, Agreement agreement) {
         List<String> lacking = agreement.lacking(id);
         if (!lacking.isEmpty()) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "the key %s has not reached %s".formatted(id, String.join(", ", lacking)));
         }
-        return findOwn(id).orElseThrow(() -> new ConfigException(name + " lacks the key " + id));
+        return findOwn(id).orElseThrow(() -> new RejectedException(name + " lacks the key " + id));
     }
 
     private boolean replace(Codec current, Keyring next) {

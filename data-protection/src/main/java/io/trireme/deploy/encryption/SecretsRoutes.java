@@ -8,6 +8,7 @@ import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.deploy.pki.KeyArchive;
@@ -61,7 +62,7 @@ public record SecretsRoutes(Encryption encryption, KeyArchive archive) {
                     200,
                     HttpHeaders.of("Content-Type", "application/json"),
                     JsonMapper.shared().writeValueAsBytes(document));
-        } catch (ConfigException e) {
+        } catch (RejectedException | ConfigException e) {
             throw new ApiStatusException(ApiStatus.bare(409, "Conflict", e.getMessage()));
         }
     }
@@ -70,7 +71,7 @@ public record SecretsRoutes(Encryption encryption, KeyArchive archive) {
         if (keyId.isPresent() && !request.query().flag(KeyArchive.ALLOW_UNARCHIVED)) {
             Optional<String> failure = archive.sealKeys(ARCHIVE_LIMIT);
             if (failure.isPresent()) {
-                throw new ConfigException(KeyArchive.rejection(failure.get()));
+                throw new RejectedException(KeyArchive.rejection(failure.get()));
             }
         }
         return encryption.rotate(keyId);
@@ -95,7 +96,7 @@ public record SecretsRoutes(Encryption encryption, KeyArchive archive) {
             encryption.addKey(key);
             return key.id();
         } catch (IOException e) {
-            throw new ConfigException("the server cannot write to its pki-dir: " + e);
+            throw new RejectedException("the server cannot write to its pki-dir: " + e);
         }
     }
 }

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.encryption.SecretsStatus.Progress;
 import io.trireme.deploy.pki.EncryptionKey;
@@ -172,7 +173,7 @@ final class RotationTest {
         assertEquals(secret("one"), value(servers.stored, key("one")));
         var rejected =
                 assertThrows(
-                        ConfigException.class,
+                        RejectedException.class,
                         () -> servers.running.get("a").rotate(Optional.of(KEY.id())));
         assertEquals("the key " + KEY.id() + " has not reached c", rejected.getMessage());
 

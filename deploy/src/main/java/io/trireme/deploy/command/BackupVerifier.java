@@ -1,5 +1,6 @@
 package io.trireme.deploy.command;
 
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.archive.ArchiveSource;
 import io.trireme.deploy.archive.Replay;
 import io.trireme.deploy.archive.RestoreTarget;
@@ -73,6 +74,7 @@ final class BackupVerifier {
         } catch (IOException
                 | UncheckedIOException
                 | ConfigException
+                | RejectedException
                 | BackupFileException
                 | DataFolderException
                 | DiskFullException

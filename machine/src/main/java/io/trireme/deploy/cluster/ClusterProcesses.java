@@ -1,5 +1,6 @@
 package io.trireme.deploy.cluster;
 
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.wait.Wait;
@@ -113,7 +114,8 @@ public final class ClusterProcesses {
     /**
      * Starts a server as one that waits to be added to the store.
      *
-     * @throws ConfigException if there is no such server, or it runs
+     * @throws ConfigException if there is no such server
+     * @throws RejectedException if it runs
      */
     public ProcessHandle startJoining(String server) throws IOException {
         return launch(server, joiningCommand(server));
@@ -122,14 +124,15 @@ public final class ClusterProcesses {
     /**
      * The command line of {@link #startJoining}.
      *
-     * @throws ConfigException if there is no such server, or it runs
+     * @throws ConfigException if there is no such server
+     * @throws RejectedException if it runs
      */
     public List<String> joiningCommand(String server) throws IOException {
         if (!hasServer(server)) {
             throw new ConfigException("the cluster in %s has no %s".formatted(folder, server));
         }
         if (find(server).isPresent()) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "%s is running; remove it first with: %s"
                             .formatted(
                                     server,

@@ -1,5 +1,6 @@
 package io.trireme.deploy.cluster;
 
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.cluster.ClusterLayout.Member;
 import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ConfigException;
@@ -127,7 +128,7 @@ public final class LocalCluster {
     /**
      * Finds the cluster of a folder, or makes its layout; then what of its files is missing.
      *
-     * @throws ConfigException if a restore into the folder did not end
+     * @throws RejectedException if a restore into the folder did not end
      */
     public static LocalCluster openOrCreate(
             Place place, Shape shape, InstantSource clock, RandomGenerator random)
@@ -186,7 +187,7 @@ public final class LocalCluster {
     private static void refuseOtherSize(
             Place place, String what, int existing, Optional<Integer> wanted) {
         if (wanted.isPresent() && wanted.get() != existing) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "the cluster in %s has %d %s, not %d; remove it first with: %s"
                             .formatted(
                                     place.folder(),
@@ -200,7 +201,7 @@ public final class LocalCluster {
     private static void requireRuntime(
             Place place, NodeRuntime existing, Optional<NodeRuntime> wanted) {
         if (wanted.isPresent() && wanted.get() != existing) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "the cluster in %s has the runtime %s, not %s; remove it first with: %s"
                             .formatted(
                                     place.folder(),
@@ -226,7 +227,7 @@ public final class LocalCluster {
         int wanted = shape.balancerPort().orElse(BALANCER_PORT);
         int port = wanted == 0 ? ports.next() : ports.preferring(wanted);
         if (shape.balancerPort().isPresent() && wanted != 0 && port != wanted) {
-            throw new ConfigException("port " + wanted + " of --port is in use");
+            throw new RejectedException("port " + wanted + " of --port is in use");
         }
         NodeRuntime runtime = shape.runtime().orElse(NodeRuntime.hollow);
         String prefix = runtime == NodeRuntime.hollow ? "hollow-" : "node-";

@@ -1,5 +1,6 @@
 package io.trireme.deploy.cluster;
 
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ClusterSettings;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigText;
@@ -61,7 +62,7 @@ public final class LocalSettings {
                 SettingsCopy.find(server).map(SettingsCopy::settings).orElse(ClusterSettings.NONE);
         for (String key : keys) {
             if (settings.find(key).isPresent()) {
-                throw new ConfigException(
+                throw new RejectedException(
                         key
                                 + " is a cluster setting, which overrides the servers' files; change it with `trireme config set`");
             }

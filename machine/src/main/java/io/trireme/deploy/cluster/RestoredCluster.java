@@ -1,5 +1,6 @@
 package io.trireme.deploy.cluster;
 
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
@@ -30,7 +31,8 @@ public final class RestoredCluster {
      * Makes the folder, which must be missing or empty, and all files of the cluster in it; starts
      * nothing.
      *
-     * @throws ConfigException if the folder has something in it, or the file changed
+     * @throws RejectedException if the folder is not empty
+     * @throws ConfigException if the file changed
      */
     public static LocalCluster make(
             LocalCluster.Place place,
@@ -61,7 +63,8 @@ public final class RestoredCluster {
     /**
      * Looks only.
      *
-     * @throws ConfigException if the folder has something in it, or cannot be made
+     * @throws RejectedException if the folder is not empty
+     * @throws ConfigException if it cannot be made
      */
     public static void requireEmpty(Path folder) throws IOException {
         requireWritableParent(folder);
@@ -73,7 +76,7 @@ public final class RestoredCluster {
         }
         try (Stream<Path> files = Files.list(folder)) {
             if (files.anyMatch(file -> !file.getFileName().toString().equals(LOCK))) {
-                throw new ConfigException(
+                throw new RejectedException(
                         folder + " is not empty; move it away first, or name a new directory");
             }
         }
@@ -95,11 +98,11 @@ public final class RestoredCluster {
     }
 
     /**
-     * @throws ConfigException if a restore into the folder did not end
+     * @throws RejectedException if a restore into the folder did not end
      */
     static void refuseUnfinished(Path folder) {
         if (isUnfinished(folder)) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "the restore into "
                             + folder
                             + " did not finish; delete the directory and restore again");

@@ -6,7 +6,7 @@ import io.trireme.client.ApiClient;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.InformerOptions;
 import io.trireme.client.informer.SharedInformers;
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.install.InstalledServices;
 import io.trireme.deploy.install.MachineFiles;
 import io.trireme.deploy.operations.OperationRoutes;
@@ -99,7 +99,7 @@ public final class AgentHints implements EventHandler<Node> {
             RunnerStarter starter = RunnerStarters.ofAgent(dataDirectory);
             try {
                 starter.start(node);
-            } catch (ConfigException e) {
+            } catch (RejectedException e) {
                 decline(e.getMessage());
             }
         } catch (IOException | RuntimeException e) {

@@ -2,6 +2,7 @@ package io.trireme.deploy.host;
 
 import io.trireme.deploy.address.Membership;
 import io.trireme.deploy.admin.Endpoint;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigSource;
 import io.trireme.deploy.config.ServerConfig;
@@ -48,7 +49,7 @@ final class InstalledPlatform implements Platform {
         this.agent = installed.findAgent(agentParser);
         this.server = serverConfig().map(file -> new ConfigSource(file, List.of()).loadForAccess());
         if (server.isEmpty() && agent.isEmpty()) {
-            throw new ConfigException("this machine has neither a server nor an agent");
+            throw new RejectedException("this machine has neither a server nor an agent");
         }
     }
 

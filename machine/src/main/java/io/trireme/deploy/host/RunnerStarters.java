@@ -1,9 +1,9 @@
 package io.trireme.deploy.host;
 
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.cluster.ClusterProcesses;
 import io.trireme.deploy.cluster.Daemons;
 import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.install.InstalledServices;
 import io.trireme.deploy.install.MachineFiles;
 import io.trireme.deploy.install.Service;
@@ -51,17 +51,17 @@ public final class RunnerStarters {
         public void start(String machine) throws IOException {
             if (standard && files.hasSystemd()) {
                 if (files.isRunnerMasked()) {
-                    throw new ConfigException("its unit trireme-operation.path is masked");
+                    throw new RejectedException("its unit trireme-operation.path is masked");
                 }
                 if (!files.isRunnerEnabled()) {
-                    throw new ConfigException(
+                    throw new RejectedException(
                             "its unit trireme-operation.path is not enabled; run there: sudo trireme operation enable");
                 }
                 writeTriggers();
             } else if (standard && files.isInstalled()) {
                 spawn();
             } else {
-                throw new ConfigException(
+                throw new RejectedException(
                         "it was started by hand; do this by hand too, or run it under systemd as docs/install.md says");
             }
         }
@@ -117,7 +117,8 @@ public final class RunnerStarters {
                 long relay =
                         processes
                                 .find(ClusterProcesses.RELAY)
-                                .orElseThrow(() -> new ConfigException("the relay is not running"))
+                                .orElseThrow(
+                                        () -> new RejectedException("the relay is not running"))
                                 .pid();
                 command.addAll(List.of("nsenter", "--net=/proc/" + relay + "/ns/net", "--"));
             }

@@ -2,7 +2,7 @@ package io.trireme.deploy.install;
 
 import com.sun.security.auth.module.UnixSystem;
 
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.DefaultCluster;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.linux.Commands;
@@ -48,16 +48,16 @@ public record InstalledServices(MachineFiles files) {
     /** Installs and enables the units that start the runner of tasks. */
     public void enableRunner() throws IOException, InterruptedException {
         if (!files.hasSystemd()) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "this machine has no systemd; there, only `trireme init` and `trireme join` set up a machine that operations can restart");
         }
         if (!Files.exists(files.serverConfig()) && !Files.exists(files.agentEnv())) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "this machine has neither %s nor %s"
                             .formatted(files.serverConfig(), files.agentEnv()));
         }
         if (new UnixSystem().getUid() != 0) {
-            throw new ConfigException("this command needs root; run it with sudo");
+            throw new RejectedException("this command needs root; run it with sudo");
         }
         systemd().enableRunner();
     }

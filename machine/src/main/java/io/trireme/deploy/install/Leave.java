@@ -4,8 +4,8 @@ import io.trireme.api.text.TextFiles;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.backup.BackupDirectory;
-import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.install.MemberRemovalPlan.Peer;
@@ -57,14 +57,14 @@ public final class Leave {
     /** Reports the steps, takes them unless this is a dry run, and returns their descriptions. */
     public List<String> run() throws IOException, InterruptedException {
         if (!Files.exists(machine.files().installRecord())) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "this machine was not set up by `trireme init` or `trireme join`, or has left already");
         }
         Optional<ServerConfig> server = machine.findServer();
         if (server.isEmpty()
                 && !options.force()
                 && MachineFiles.hasContent(machine.files().store())) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "%s is missing, but %s has data; restore the file, or add --force to set the data aside and leave the member in its cluster"
                             .formatted(machine.files().serverConfig(), machine.files().store()));
         }
@@ -257,7 +257,7 @@ public final class Leave {
     /** A member of this name at another address may be this machine's replacement. */
     static void requireOwnAddress(ServerConfig server, HostPort listed) {
         if (!listed.socketAddress().equals(server.raftBind().socketAddress())) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "the cluster's member %s is at %s, not at %s, so nothing was changed; if another machine has replaced this one, add --force"
                             .formatted(server.name(), listed, server.raftBind()));
         }
@@ -310,7 +310,7 @@ public final class Leave {
 
     private void requireDeleteCluster(ServerConfig server) {
         if (!options.deleteCluster()) {
-            throw new ConfigException(
+            throw new RejectedException(
                     server.name()
                             + " is the last server, so leaving deletes the cluster; to do that, add --delete-cluster");
         }

@@ -9,7 +9,7 @@ import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.ClusterTokens;
 import io.trireme.deploy.join.JoinClient;
@@ -74,7 +74,7 @@ public final class Machine implements AutoCloseable {
      * @param agentParser reads the arguments of {@code trireme agent}
      * @param progress receives a line for each step and warning
      * @param timeout for all waits of the command together
-     * @throws ConfigException unless the user is root on Linux
+     * @throws RejectedException unless the user is root on Linux
      */
     public static Machine open(
             Function<List<String>, AgentConfig> agentParser,
@@ -83,11 +83,11 @@ public final class Machine implements AutoCloseable {
             InstantSource clock)
             throws IOException {
         if (!System.getProperty("os.name").equals("Linux")) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "this command needs Linux; `trireme up` runs a local cluster");
         }
         if (new UnixSystem().getUid() != 0) {
-            throw new ConfigException("this command needs root; run it with sudo");
+            throw new RejectedException("this command needs root; run it with sudo");
         }
         var lock =
                 FileChannel.open(

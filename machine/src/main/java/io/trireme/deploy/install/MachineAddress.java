@@ -2,6 +2,7 @@ package io.trireme.deploy.install;
 
 import io.trireme.api.names.IpAddress;
 import io.trireme.api.names.IpRange;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.DefaultRoute;
 
@@ -19,7 +20,8 @@ public final class MachineAddress {
     /**
      * The given address or the default route's, in canonical form.
      *
-     * @throws ConfigException if there is none, or other machines could not use it
+     * @throws RejectedException if there is none
+     * @throws ConfigException if other machines could not use it
      */
     public static String choose(Optional<String> given) throws IOException {
         String text =
@@ -37,7 +39,7 @@ public final class MachineAddress {
                                                                         .split("%", 2)[0]))
                         .orElseThrow(
                                 () ->
-                                        new ConfigException(
+                                        new RejectedException(
                                                 "this machine has no default route; pass its address with --address"));
         String address =
                 IpAddress.findStrict(text)

@@ -1,9 +1,9 @@
 package io.trireme.deploy.install;
 
 import io.trireme.deploy.admin.Endpoint;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.check.CheckReport;
 import io.trireme.deploy.check.ClusterCheck;
-import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.node.agent.AgentAccess;
 import io.trireme.node.agent.AgentConfig;
@@ -70,7 +70,7 @@ public final class MachineCheck {
                         .findTls()
                         .orElseThrow(
                                 () ->
-                                        new ConfigException(
+                                        new RejectedException(
                                                 "this node has not joined; run `trireme join` again"));
         return check.asNode(agent, Machine.serversOf(agent), tls);
     }

@@ -2,7 +2,7 @@ package io.trireme.deploy.install;
 
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.JoinClient;
@@ -57,7 +57,7 @@ public record OldServers(List<HostPort> apis) {
     }
 
     /**
-     * @throws ConfigException if one is ready, and has a member at the restored server's address
+     * @throws RejectedException if one is ready, and has a member at the restored server's address
      */
     public void requireNoQuorumWith(ServerConfig restored)
             throws IOException, InterruptedException {
@@ -73,7 +73,7 @@ public record OldServers(List<HostPort> apis) {
                             call.exceptionNow());
                 }
                 if (call.state() == Future.State.SUCCESS && call.resultNow().isPresent()) {
-                    throw new ConfigException(call.resultNow().orElseThrow());
+                    throw new RejectedException(call.resultNow().orElseThrow());
                 }
             }
         }

@@ -1,7 +1,7 @@
 package io.trireme.deploy.install;
 
 import io.trireme.apiserver.upstream.ProxyVariables;
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.config.SettingsCopy;
@@ -163,11 +163,11 @@ final class Preflight {
     }
 
     /**
-     * @throws ConfigException listing the failed checks
+     * @throws RejectedException listing the failed checks
      */
     void requirePassed() {
         if (!failures.isEmpty()) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "this machine is not ready, and nothing was changed:\n  - "
                             + String.join("\n  - ", failures));
         }

@@ -6,6 +6,7 @@ import io.trireme.api.names.IpAddress;
 import io.trireme.api.names.IpRange;
 import io.trireme.api.text.TextFiles;
 import io.trireme.deploy.address.AddressChange;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.cluster.RestoredCluster;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigText;
@@ -71,7 +72,7 @@ public final class Recover {
     /**
      * Checks and describes the recovery, and changes nothing.
      *
-     * @throws ConfigException if it is not needed, or should run on another server
+     * @throws RejectedException if it is not needed, or should run on another server
      */
     public Plan plan() throws IOException, InterruptedException {
         requireAddress();
@@ -87,7 +88,7 @@ public final class Recover {
             return new Plan(ConfigText.read(file), interrupted, List.of(), true);
         }
         if (new LocalProblems(old).lacksStore()) {
-            throw new ConfigException(
+            throw new RejectedException(
                     old.dataDir()
                             + " has no store, so there is nothing to recover here. Mount its disk. If that is lost, run `trireme status` on another server. If no server has its data, run `trireme init --restore URL --recovery-key FILE` on an empty machine, or here after `trireme leave --force`");
         }
@@ -111,7 +112,7 @@ public final class Recover {
         try (var socket = new ServerSocket()) {
             socket.bind(new InetSocketAddress(host, 0));
         } catch (IOException e) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "this machine cannot listen on %s (%s); pass its present address with --address"
                             .formatted(host, e.getMessage()),
                     e);

@@ -3,6 +3,7 @@ package io.trireme.deploy.localnodes;
 import static java.util.stream.Collectors.joining;
 
 import io.trireme.api.io.Durable;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigException;
 
@@ -37,7 +38,7 @@ final class ClusterCgroups {
                     Cgroup.parentForClusters(
                             Cgroup.MOUNT, Files.readAllLines(Path.of("/proc/self/cgroup")));
             if (!parent.exists()) {
-                throw new ConfigException("real nodes need cgroups, mounted at " + Cgroup.MOUNT);
+                throw new RejectedException("real nodes need cgroups, mounted at " + Cgroup.MOUNT);
             }
             parent.delegateControllers();
             record(parent.child(name));

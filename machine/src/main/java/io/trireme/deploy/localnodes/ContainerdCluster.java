@@ -10,11 +10,11 @@ import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.cluster.AddressPlan;
 import io.trireme.deploy.cluster.ClusterProcesses;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.CommandHint;
-import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.join.ClusterTokens;
 import io.trireme.deploy.localnodes.ProcessStarter.Placement;
 
@@ -208,7 +208,7 @@ public final class ContainerdCluster {
                         .find(NETWORK)
                         .orElseThrow(
                                 () ->
-                                        new ConfigException(
+                                        new RejectedException(
                                                 "the cluster is not running; start it with: sudo "
                                                         + CommandHint.of("up", cluster.folder())));
         return Namespaces.of(holder);

@@ -1,11 +1,11 @@
 package io.trireme.deploy.localnodes;
 
 import io.trireme.api.io.Durable;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.cluster.AddressPlan;
 import io.trireme.deploy.cluster.ClusterProcesses;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.CommandHint;
-import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.localnodes.ProcessStarter.Placement;
 import io.trireme.node.linux.Commands;
 
@@ -213,7 +213,7 @@ final class LocalNode {
                 .find(process)
                 .orElseThrow(
                         () ->
-                                new ConfigException(
+                                new RejectedException(
                                         process
                                                 + " is not running; start it with: sudo "
                                                 + CommandHint.of("up", cluster.folder())));

@@ -1,9 +1,9 @@
 package io.trireme.deploy.localnodes;
 
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.cluster.AddressPlan;
 import io.trireme.deploy.cluster.ClusterProcesses;
 import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 
 import org.slf4j.Logger;
@@ -46,7 +46,8 @@ public final class PortRelay implements AutoCloseable {
         ProcessHandle network =
                 cluster.processes()
                         .find(ClusterProcesses.NETWORK)
-                        .orElseThrow(() -> new ConfigException("the cluster's network is not up"));
+                        .orElseThrow(
+                                () -> new RejectedException("the cluster's network is not up"));
         var relay = new PortRelay(NamespaceSockets.open(Namespaces.of(network).network()));
         var layout = cluster.layout();
         try {

@@ -1,6 +1,6 @@
 package io.trireme.deploy.localnodes;
 
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +36,7 @@ public final class Prerequisites {
     private Prerequisites() {}
 
     /**
-     * @throws ConfigException naming everything that is missing
+     * @throws RejectedException naming everything that is missing
      */
     public static void require(boolean uplink) throws IOException {
         requireRoot();
@@ -49,7 +49,7 @@ public final class Prerequisites {
             wanted.put("the CNI plugins", "containernetworking-plugins");
         }
         if (!wanted.isEmpty()) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "real nodes need %s; on Debian: apt-get install %s"
                             .formatted(
                                     String.join(", ", wanted.keySet()),
@@ -60,10 +60,10 @@ public final class Prerequisites {
     static void requireRoot() throws IOException {
         Path self = Path.of("/proc/self");
         if (!Files.exists(self)) {
-            throw new ConfigException("real nodes need Linux");
+            throw new RejectedException("real nodes need Linux");
         }
         if (!Files.getAttribute(self, "unix:uid").equals(0)) {
-            throw new ConfigException("real nodes need root; run the command with sudo");
+            throw new RejectedException("real nodes need root; run the command with sudo");
         }
     }
 
@@ -78,12 +78,12 @@ public final class Prerequisites {
     }
 
     static Path program(String name) {
-        return find(name).orElseThrow(() -> new ConfigException(name + " is not on the PATH"));
+        return find(name).orElseThrow(() -> new RejectedException(name + " is not on the PATH"));
     }
 
     static Path cniDirectory() {
         return findCniDirectory()
-                .orElseThrow(() -> new ConfigException("no CNI plugins in " + CNI_DIRECTORIES));
+                .orElseThrow(() -> new RejectedException("no CNI plugins in " + CNI_DIRECTORIES));
     }
 
     private static Optional<Path> find(String program) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.cluster.LocalCluster.Place;
 import io.trireme.deploy.cluster.LocalCluster.Shape;
 import io.trireme.deploy.config.ConfigException;
@@ -97,7 +98,7 @@ final class LocalClusterTest {
 
         var error =
                 assertThrows(
-                        ConfigException.class,
+                        RejectedException.class,
                         () -> open(withRuntime(NodeRuntime.containerd, Optional.empty())));
 
         assertTrue(
@@ -109,7 +110,7 @@ final class LocalClusterTest {
     void suggestedDeletionNamesThisClusterAndNotTheDefaultOne() throws IOException {
         Path directory = open(size(1, 0)).folder();
 
-        var error = assertThrows(ConfigException.class, () -> open(size(3, 0)));
+        var error = assertThrows(RejectedException.class, () -> open(size(3, 0)));
 
         assertTrue(
                 error.getMessage().endsWith("./trireme down --delete --dir '" + directory + "'"),
@@ -181,9 +182,9 @@ final class LocalClusterTest {
     @Test
     void anotherSizeIsRefused() throws IOException {
         open(size(1, 2));
-        var servers = assertThrows(ConfigException.class, () -> open(size(3, 2)));
+        var servers = assertThrows(RejectedException.class, () -> open(size(3, 2)));
         assertTrue(servers.getMessage().contains("has 1 servers, not 3"));
-        var nodes = assertThrows(ConfigException.class, () -> open(size(1, 3)));
+        var nodes = assertThrows(RejectedException.class, () -> open(size(1, 3)));
         assertTrue(nodes.getMessage().contains("has 2 nodes, not 3"));
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigSource;
 import io.trireme.deploy.install.MachineFiles;
@@ -41,7 +42,7 @@ final class RunnerStartersTest {
     }
 
     private void assertDeclines(boolean standard, String text) {
-        String message = assertThrows(ConfigException.class, () -> start(standard)).getMessage();
+        String message = assertThrows(RejectedException.class, () -> start(standard)).getMessage();
         assertTrue(message.contains(text), message);
         assertFalse(Files.exists(files.serverTrigger()));
     }

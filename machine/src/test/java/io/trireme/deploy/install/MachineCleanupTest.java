@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.api.names.IpRange;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
@@ -215,7 +216,7 @@ final class MachineCleanupTest {
         Files.delete(files.serverConfig());
 
         assertFails(
-                ConfigException.class,
+                RejectedException.class,
                 "has data; restore the file",
                 () -> new Leave(machine, new Leave.Options(false, false, false)).run());
 
@@ -271,7 +272,7 @@ final class MachineCleanupTest {
         var server = install(Map.of()).validate();
         Leave.requireOwnAddress(server, new HostPort("192.0.2.11", 2380));
         assertFails(
-                ConfigException.class,
+                RejectedException.class,
                 "member a is at 192.0.2.12:2380",
                 () -> Leave.requireOwnAddress(server, new HostPort("192.0.2.12", 2380)));
     }
@@ -290,7 +291,7 @@ final class MachineCleanupTest {
         Preflight checks = machine.check(Optional.of(server.validate()), Optional.empty());
 
         assertFails(
-                ConfigException.class,
+                RejectedException.class,
                 disk.getParent() + "/my\\040disk " + files.serverState() + " none bind",
                 checks::requirePassed);
     }
@@ -299,7 +300,7 @@ final class MachineCleanupTest {
     void onlyAFirstRunRejectsARunningService() throws Exception {
         running.add(Service.SERVER);
         Preflight first = machine.check(Optional.empty(), Optional.empty());
-        assertFails(ConfigException.class, "trireme-server is running", first::requirePassed);
+        assertFails(RejectedException.class, "trireme-server is running", first::requirePassed);
 
         install(Map.of());
         machine.check(Optional.empty(), Optional.empty()).requirePassed();

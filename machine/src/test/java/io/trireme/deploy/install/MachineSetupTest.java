@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.api.names.IpRange;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
@@ -59,8 +60,17 @@ final class MachineSetupTest {
                 .validate();
     }
 
+    private static void assertInvalid(String message, Executable call) {
+        assertFails(ConfigException.class, message, call);
+    }
+
     private static void assertRejected(String message, Executable call) {
-        var thrown = assertThrows(ConfigException.class, call);
+        assertFails(RejectedException.class, message, call);
+    }
+
+    private static void assertFails(
+            Class<? extends Exception> type, String message, Executable call) {
+        var thrown = assertThrows(type, call);
         assertTrue(thrown.getMessage().contains(message), thrown::getMessage);
     }
 
@@ -108,7 +118,7 @@ final class MachineSetupTest {
         "2001:db8::10, api-bind, 0.0.0.0:6443, api-bind must be [::]:6443"
     })
     void unusableVirtualIpIsRejected(String address, String key, String value, String message) {
-        assertRejected(
+        assertInvalid(
                 message,
                 () ->
                         first(
@@ -119,12 +129,12 @@ final class MachineSetupTest {
 
     @Test
     void wrongSettingsAreNamed() {
-        assertRejected(
+        assertInvalid(
                 "--set cluster-cidr=RANGE", () -> first("10.244.1.5", "10.244.1.0/24", Map.of()));
-        assertRejected(
+        assertInvalid(
                 "the server's settings: unknown key colour",
                 () -> first("192.0.2.11", "192.0.2.0/24", Map.of("colour", "red")));
-        assertRejected(
+        assertInvalid(
                 "--set cannot change data-dir",
                 () -> first("192.0.2.11", "192.0.2.0/24", Map.of("data-dir", "/srv")));
     }
@@ -162,10 +172,10 @@ final class MachineSetupTest {
         assertTrue(record.isNew(files));
         record.write(files);
         assertFalse(record.isNew(files));
-        assertRejected(
+        assertInvalid(
                 "another cluster",
                 () -> new InstallRecord("join", "--name a", "sha256:2").isNew(files));
-        assertRejected(
+        assertInvalid(
                 "set up by `trireme join --name a`",
                 () -> new InstallRecord("init", "--name a", "").isNew(files));
     }
@@ -174,7 +184,7 @@ final class MachineSetupTest {
     void manualInstallationIsNotTakenOver() throws IOException {
         var files = new MachineFiles(root);
         Files.writeString(Files.createDirectories(files.store()).resolve("data"), "");
-        assertRejected(
+        assertInvalid(
                 files.store() + " exists", () -> new InstallRecord("init", "", "").isNew(files));
     }
 
@@ -187,12 +197,12 @@ final class MachineSetupTest {
         Files.createDirectories(files.etc());
         Files.writeString(files.agentEnv(), "\uFEFF" + env.text().replace("\n", "\r\n"));
         assertEquals(env, AgentEnv.read(files));
-        assertRejected(
+        assertInvalid(
                 "must be one word",
                 () ->
                         AgentEnv.of(
                                 server, new CaHash("0"), spec("192.0.2.21", Map.of(), "--a\nB=c")));
-        assertRejected(
+        assertInvalid(
                 "cannot set --data-dir",
                 () ->
                         AgentEnv.of(

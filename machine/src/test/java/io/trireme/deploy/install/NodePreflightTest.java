@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.node.cri.ContainerdConfig;
 
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ final class NodePreflightTest {
     private final NodePreflight node = new NodePreflight(checks);
 
     private void assertFailsWith(String text) {
-        String message = assertThrows(ConfigException.class, checks::requirePassed).getMessage();
+        String message = assertThrows(RejectedException.class, checks::requirePassed).getMessage();
         assertTrue(message.contains(text), message);
     }
 

@@ -12,6 +12,7 @@ import io.trireme.deploy.addons.AddonStore.Spec;
 import io.trireme.deploy.addons.AddonStore.State;
 import io.trireme.deploy.addons.AddonStore.Stored;
 import io.trireme.deploy.addons.Change.Action;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.loop.RetryLoop;
 import io.trireme.store.ClusterVersion;
@@ -178,7 +179,7 @@ public final class Addons {
             return;
         }
         if (!version.equals(submission.planned())) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "the add-on "
                             + change.name()
                             + " has changed since the plan; run the command again");
@@ -236,7 +237,7 @@ public final class Addons {
     private void requireAllowed(Change change, Optional<Spec> before) {
         String name = change.name();
         if (!store.store().clusterVersion().isAtLeast(ClusterVersion.OPERATIONS)) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "add-ons need cluster version %s; upgrade all servers, and run `trireme upgrade finish`"
                             .formatted(ClusterVersion.OPERATIONS));
         }
@@ -252,15 +253,16 @@ public final class Addons {
                             + IngressAddon.NAME);
         }
         if (before.isEmpty() && change.removes()) {
-            throw new ConfigException("there is no add-on " + name + "; see `trireme addon list`");
+            throw new RejectedException(
+                    "there is no add-on " + name + "; see `trireme addon list`");
         }
         if (before.isEmpty() && store.localSpecs().size() >= ADDONS_MAX) {
-            throw new ConfigException("a cluster has at most " + ADDONS_MAX + " add-ons");
+            throw new RejectedException("a cluster has at most " + ADDONS_MAX + " add-ons");
         }
         if (!change.removes()
                 && before.filter(old -> !old.removes() && old.action() != change.action())
                         .isPresent()) {
-            throw new ConfigException(
+            throw new RejectedException(
                     change.action() == Action.ADD
                             ? "the built-in add-on " + name + " is enabled; pass another --name"
                             : "an add-on from files is named " + name + "; remove it first");

@@ -7,6 +7,7 @@ import io.trireme.api.GroupVersionKind;
 import io.trireme.api.names.IpAddress;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.controllers.loadbalancer.AddressPool;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 
 import tools.jackson.databind.JsonNode;
@@ -57,7 +58,8 @@ public final class IngressAddon {
      * Traefik logs errors without end if it watches kinds that do not exist, so the manifests for
      * Gateways are the bundle's alternative.
      *
-     * @throws ConfigException if an option is invalid, or there is no address to be had
+     * @throws ConfigException if an option is invalid
+     * @throws RejectedException if no address is available
      */
     Bundle render(Map<String, String> options) {
         if (!options.getOrDefault(IMAGE, DEFAULT_IMAGE).matches("[A-Za-z0-9][!-~]{0,500}")) {
@@ -97,7 +99,7 @@ public final class IngressAddon {
             return;
         }
         if (pool.isEmpty()) {
-            throw new ConfigException(
+            throw new RejectedException(
                     """
                     the ingress needs a floating address, and the cluster has no load-balancer-pool. \
                     Give it an unused address of the nodes' subnet, and run this command again:
@@ -130,7 +132,7 @@ public final class IngressAddon {
                             .valueStream()
                             .map(one -> IpAddress.find(one.path("ip").asString("")))
                             .anyMatch(IpAddress.find(address.get())::equals)) {
-                throw new ConfigException(
+                throw new RejectedException(
                         "%s is in use by the Service %s/%s"
                                 .formatted(
                                         address.get(),

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.names.IpAddress;
 import io.trireme.api.text.TextFiles;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigText;
 import io.trireme.deploy.config.HostPort;
@@ -63,7 +64,8 @@ public final class AddressChange {
      * Changes certificates, membership, the agent's settings and the configuration.
      *
      * @param limit for finding the Raft leader
-     * @throws ConfigException if a certificate cannot be issued or the cluster rejects the change
+     * @throws ConfigException if a certificate cannot be issued
+     * @throws RejectedException if the cluster rejects the change
      */
     public void run(Instant now, Duration limit) throws IOException, InterruptedException {
         ConfigText before = ConfigText.read(file);
@@ -71,7 +73,7 @@ public final class AddressChange {
         ServerConfig moved = after.load();
         Map<Path, String> siblings = editSiblings();
         if (!dryRun && !Files.isWritable(file.toRealPath().getParent())) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "this user cannot replace " + file + "; run the command as root");
         }
         addToCertificates(now);
@@ -191,7 +193,8 @@ public final class AddressChange {
                     e);
         }
         if (outcome instanceof MembershipOutcome.Refused refused) {
-            throw new ConfigException("the cluster rejects the new address: " + refused.sentence());
+            throw new RejectedException(
+                    "the cluster rejects the new address: " + refused.sentence());
         }
         report.accept("membership", config.name() + " at " + address);
     }

@@ -1,5 +1,6 @@
 package io.trireme.deploy.certificates;
 
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.operations.Operation;
@@ -62,7 +63,7 @@ public final class KubeconfigWatch implements OperationLoops.Observer {
             starts++;
             try {
                 runner.start(config.name());
-            } catch (ConfigException e) {
+            } catch (RejectedException | ConfigException e) {
                 starts = STARTS_MAX;
                 log.atWarn()
                         .addKeyValue("reason", e.getMessage())

@@ -11,7 +11,7 @@ import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ListOptions;
 import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.admin.EndpointTransport;
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.cri.GrpcContainerRuntime;
 
@@ -100,7 +100,7 @@ public final class ClusterCheck {
                         .manifestDirectory()
                         .orElseThrow(
                                 () ->
-                                        new ConfigException(
+                                        new RejectedException(
                                                 "this worker runs no static pods; run this command on a server"));
         progress.accept(
                 "A worker can run only some checks. For all, run on a server: trireme check --node "

@@ -3,7 +3,7 @@ package io.trireme.deploy.check;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 
 import java.util.Comparator;
 import java.util.List;
@@ -21,7 +21,7 @@ record NodeSelection(List<Node> checked, Optional<Node> peer) {
      */
     static NodeSelection of(List<Node> nodes, List<String> names, List<String> peers) {
         if (nodes.isEmpty()) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "the cluster has no node that runs containers; join one, or use `trireme up --runtime containerd`");
         }
         List<Node> checked =
@@ -57,7 +57,7 @@ record NodeSelection(List<Node> checked, Optional<Node> peer) {
                 .findAny()
                 .orElseThrow(
                         () ->
-                                new ConfigException(
+                                new RejectedException(
                                         "the cluster has no node \""
                                                 + name
                                                 + "\" that runs containers"));

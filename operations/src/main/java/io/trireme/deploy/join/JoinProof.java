@@ -3,7 +3,7 @@ package io.trireme.deploy.join;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.pem.Pem;
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.pki.SharedSecrets;
 
 import java.io.IOException;
@@ -26,12 +26,12 @@ public final class JoinProof {
     }
 
     /**
-     * @throws ConfigException if the directory lacks one of the shared secrets
+     * @throws RejectedException if the directory lacks one of the shared secrets
      */
     public static JoinProof of(Path pkiDir) throws IOException {
         var secrets = SharedSecrets.readPresent(pkiDir);
         if (!secrets.missing().isEmpty()) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "a server can join only through a server that holds the CAs' keys, but %s lacks %s; copy them there from the directory that `trireme pki` wrote, or add the server with `trireme store member add`"
                             .formatted(pkiDir, String.join(", ", secrets.missing())));
         }

@@ -17,6 +17,7 @@ import io.trireme.apiserver.upstream.AllowedDestinations;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.DeleteOptions;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigKeys;
 import io.trireme.deploy.config.EncryptionSettings;
@@ -98,7 +99,7 @@ public final class JoinRoutes {
                     200,
                     HttpHeaders.of("Content-Type", "application/json"),
                     JoinApi.JSON.writeValueAsBytes(respond(request, user)));
-        } catch (ConfigException | IOException e) {
+        } catch (RejectedException | ConfigException | IOException e) {
             throw conflict(config.name() + ": " + e.getMessage());
         }
     }

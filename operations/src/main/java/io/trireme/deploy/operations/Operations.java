@@ -1,6 +1,6 @@
 package io.trireme.deploy.operations;
 
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.operations.OperationStore.Version;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.Consistency;
@@ -92,18 +92,18 @@ public final class Operations implements TaskSource {
     }
 
     /**
-     * @throws ConfigException if the operation cannot start
+     * @throws RejectedException if the operation cannot start
      */
     public Plan plan(Request request) throws IOException, InterruptedException {
         requireIdle(findConfirmed());
         if (!store.clusterVersion().isAtLeast(ClusterVersion.OPERATIONS)) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "this needs cluster version %s; upgrade all servers, and run `trireme upgrade finish`"
                             .formatted(ClusterVersion.OPERATIONS));
         }
         Plan plan = kind(request).plan(request.parameters(), cluster);
         if (plan.stopsServers() && !cluster.survivesStop() && !request.allowDowntime()) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "with fewer than three servers, the API is down while one restarts; pass --allow-downtime to accept that");
         }
         return plan;
@@ -112,7 +112,7 @@ public final class Operations implements TaskSource {
     /**
      * Starts an operation, unless that submission has started it already.
      *
-     * @throws ConfigException if it cannot start
+     * @throws RejectedException if it cannot start
      */
     public void submit(Submission submission, String user)
             throws IOException, InterruptedException {
@@ -124,7 +124,8 @@ public final class Operations implements TaskSource {
         Request request = submission.request();
         Plan plan = plan(request);
         if (plan.steps().isEmpty() || !plan.digest().equals(submission.digest())) {
-            throw new ConfigException("the cluster has changed since the plan was made; try again");
+            throw new RejectedException(
+                    "the cluster has changed since the plan was made; try again");
         }
         before.operation().ifPresent(ended -> kinds.forEach(kind -> kind.recordEnd(ended)));
         kind(request).prepare(request.parameters(), plan);
@@ -137,7 +138,7 @@ public final class Operations implements TaskSource {
                     .addKeyValue("user", user)
                     .log("operation started");
         } else if (!has(stored.read(Consistency.LINEARIZABLE), submission.id())) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "another operation has just started; see `trireme operation status`");
         }
     }
@@ -152,19 +153,21 @@ public final class Operations implements TaskSource {
                 .filter(kind -> kind.name().equals(request.kind()))
                 .findFirst()
                 .orElseThrow(
-                        () -> new ConfigException("this build has no operation " + request.kind()));
+                        () ->
+                                new RejectedException(
+                                        "this build has no operation " + request.kind()));
     }
 
     private static void requireIdle(Optional<Operation> last) {
         if (last.filter(Operation::active).isPresent()) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "one operation runs at a time, and this has not ended: %s; see `trireme operation --help`"
                             .formatted(OperationStatus.of(last.get(), "").describe()));
         }
     }
 
     /**
-     * @throws ConfigException if no operation is active, or it cannot be undone
+     * @throws RejectedException if no operation is active, or it cannot be undone
      */
     public void control(Control control, String user) {
         Function<Transitions, Progress> change =
@@ -179,7 +182,8 @@ public final class Operations implements TaskSource {
             Operation operation =
                     before.operation()
                             .filter(Operation::active)
-                            .orElseThrow(() -> new ConfigException("no operation is in progress"));
+                            .orElseThrow(
+                                    () -> new RejectedException("no operation is in progress"));
             if (update(before, change.apply(operation.transitions())).isPresent()) {
                 return;
             }

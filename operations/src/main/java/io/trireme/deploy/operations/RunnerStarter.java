@@ -1,6 +1,6 @@
 package io.trireme.deploy.operations;
 
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 
 import java.io.IOException;
 
@@ -9,13 +9,14 @@ public interface RunnerStarter {
     /** For a server that runs inside another program. */
     RunnerStarter EMBEDDED =
             _ -> {
-                throw new ConfigException("it is embedded in another program, and cannot restart");
+                throw new RejectedException(
+                        "it is embedded in another program, and cannot restart");
             };
 
     /**
      * Starts the runner unless it runs, and does not wait for it.
      *
-     * @throws ConfigException with the fix, if the machine cannot have one
+     * @throws RejectedException with the fix, if the machine cannot have one
      */
     void start(String machine) throws IOException;
 

@@ -2,6 +2,7 @@ package io.trireme.deploy.operations;
 
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.client.ApiClient;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 
 import java.io.IOException;
@@ -115,7 +116,7 @@ public final class TaskNotifier implements OperationLoops.Observer {
     private void start(String machine) throws IOException {
         try {
             starter.start(machine);
-        } catch (ConfigException e) {
+        } catch (RejectedException | ConfigException e) {
             operations.decline(machine, e.getMessage());
         }
     }

@@ -1,6 +1,6 @@
 package io.trireme.deploy.operations;
 
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.operations.Progress.Current;
 import io.trireme.deploy.operations.Progress.Phase;
 import io.trireme.deploy.operations.Task.Place;
@@ -131,14 +131,14 @@ record Transitions(Plan plan, Progress now) {
     /**
      * A running task ends first: it may be about to stop a server.
      *
-     * @throws ConfigException if there is no way back
+     * @throws RejectedException if there is no way back
      */
     Progress abort(String user) {
         if (now.phase() == Phase.UNDOING) {
             return resume();
         }
         if (!canUndo()) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "the %s can no longer be undone; let it finish, or leave it as it is with --force"
                             .formatted(plan.summary()));
         }

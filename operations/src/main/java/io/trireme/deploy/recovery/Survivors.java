@@ -2,7 +2,7 @@ package io.trireme.deploy.recovery;
 
 import io.trireme.deploy.address.Membership;
 import io.trireme.deploy.admin.Endpoint;
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.status.ClusterStatus;
 import io.trireme.deploy.status.ServerStatus;
@@ -83,7 +83,7 @@ public record Survivors(
     }
 
     /**
-     * @throws ConfigException if the cluster has a quorum, or would have one with this server
+     * @throws RejectedException if the cluster has a quorum, or would have one with this server
      */
     public void requireNoQuorum() {
         if (leader.isPresent()
@@ -116,7 +116,7 @@ public record Survivors(
     }
 
     /**
-     * @throws ConfigException if a member with a more recent log responds
+     * @throws RejectedException if a member with a more recent log responds
      */
     public void requireNoneAheadOf(LogEnd own) {
         var best =
@@ -131,7 +131,7 @@ public record Survivors(
         }
     }
 
-    private static ConfigException rejection(String reason, String remedy) {
-        return new ConfigException(reason + ", so nothing was changed. " + remedy);
+    private static RejectedException rejection(String reason, String remedy) {
+        return new RejectedException(reason + ", so nothing was changed. " + remedy);
     }
 }

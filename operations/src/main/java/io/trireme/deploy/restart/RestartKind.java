@@ -1,6 +1,7 @@
 package io.trireme.deploy.restart;
 
 import io.trireme.client.ApiClient;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.operations.Action;
 import io.trireme.deploy.operations.ClusterState;
@@ -73,7 +74,7 @@ public record RestartKind(boolean local, Supplier<ApiClient> admin) implements O
         names.remove("");
         List<Machine> all = cluster.machines();
         if (reboot && local && all.stream().noneMatch(Machine::node)) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "this local cluster has no machine to reboot; only real nodes have one (`trireme up --runtime containerd`)");
         }
         names.forEach(name -> require(name, scope, reboot, cluster));
@@ -114,11 +115,11 @@ public record RestartKind(boolean local, Supplier<ApiClient> admin) implements O
                 cluster.findMachine(name)
                         .orElseThrow(
                                 () ->
-                                        new ConfigException(
+                                        new RejectedException(
                                                 "no server or real node is named \"%s\"; see `trireme status` and `kubectl get nodes`"
                                                         .formatted(name)));
         if (!isIn(scope, reboot, machine)) {
-            throw new ConfigException(
+            throw new RejectedException(
                     name
                             + (machine.server()
                                     ? " is a server; leave out --agents"

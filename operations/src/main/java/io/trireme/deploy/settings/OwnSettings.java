@@ -1,6 +1,7 @@
 package io.trireme.deploy.settings;
 
 import io.trireme.api.text.Sha256;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ClusterSettings;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigKeys;
@@ -182,7 +183,7 @@ final class OwnSettings {
     }
 
     /**
-     * @throws ConfigException if a key needs a restart on this server
+     * @throws RejectedException if a key needs a restart on this server
      */
     void applyTrial(String change) throws IOException {
         locked(
@@ -192,7 +193,7 @@ final class OwnSettings {
                     List<String> left = new ArrayList<>(applyLive(next));
                     left.retainAll(next.keysDifferingFrom(committed()));
                     if (!left.isEmpty()) {
-                        throw new ConfigException(
+                        throw new RejectedException(
                                 "%s cannot change %s without a restart, unlike the server that made the plan; see `trireme config diff`"
                                         .formatted(config.name(), left.getFirst()));
                     }
@@ -217,7 +218,7 @@ final class OwnSettings {
         return findTrial(change)
                 .orElseThrow(
                         () ->
-                                new ConfigException(
+                                new RejectedException(
                                         config.name() + " no longer has the new settings"));
     }
 

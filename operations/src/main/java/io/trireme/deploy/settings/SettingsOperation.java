@@ -1,5 +1,6 @@
 package io.trireme.deploy.settings;
 
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ClusterSettings;
 import io.trireme.deploy.config.ClusterSettings.Entry;
 import io.trireme.deploy.config.ConfigException;
@@ -89,13 +90,13 @@ public record SettingsOperation(SettingsFollower follower, Reports reports, Inst
     private static void requireEffect(SettingsChange change, SettingsView view) {
         for (String server : view.reports().keySet()) {
             if (view.reports().get(server).isEmpty()) {
-                throw new ConfigException(
+                throw new RejectedException(
                         server
                                 + " is down, is starting or runs an older build; a change of settings needs every server");
             }
             for (String key : change.set().keySet()) {
                 if (view.value(server, key).source().equals(SettingValue.COMMAND_LINE)) {
-                    throw new ConfigException(
+                    throw new RejectedException(
                             "%s has --%s on its command line, which overrides a cluster setting; remove it there first"
                                     .formatted(server, key));
                 }
@@ -159,7 +160,7 @@ public record SettingsOperation(SettingsFollower follower, Reports reports, Inst
         return attempt -> {
             try {
                 work.run(attempt.argument(SettingsPlan.CHANGE));
-            } catch (ConfigException e) {
+            } catch (RejectedException | ConfigException e) {
                 throw new TaskFailedException(e.getMessage(), e);
             } catch (FileSystemException e) {
                 throw new TaskFailedException("the server cannot write the settings: " + e, e);
@@ -184,7 +185,7 @@ public record SettingsOperation(SettingsFollower follower, Reports reports, Inst
         }
     }
 
-    private static ConfigException gone() {
-        return new ConfigException("the store no longer has the new settings");
+    private static RejectedException gone() {
+        return new RejectedException("the store no longer has the new settings");
     }
 }

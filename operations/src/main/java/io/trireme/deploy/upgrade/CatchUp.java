@@ -1,6 +1,7 @@
 package io.trireme.deploy.upgrade;
 
 import io.trireme.apiserver.ObjectReader;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.operations.ClusterState;
 import io.trireme.deploy.operations.Operation;
@@ -52,14 +53,14 @@ record CatchUp(Store store, ObjectReader objects, Path data) implements Operatio
         var worker =
                 cluster.findMachine(name)
                         .filter(one -> !one.server() && stragglers.waiting().contains(name))
-                        .orElseThrow(() -> new ConfigException(name + " has missed no upgrade"));
+                        .orElseThrow(() -> new RejectedException(name + " has missed no upgrade"));
         if (stragglers.ahead().contains(name)) {
             return UpgradePlan.ofRollback(worker);
         }
         Upgrade upgrade = stragglers.upgrade().orElseThrow();
         MachineFacts own = MachineFacts.read(data);
         if (!own.build().isEmpty() && !upgrade.target().build().hasId(own.build())) {
-            throw new ConfigException("the servers have since changed to another build");
+            throw new RejectedException("the servers have since changed to another build");
         }
         var facts = new TreeMap<String, MachineFacts>();
         findFacts(name).ifPresent(one -> facts.put(name, one));
@@ -120,7 +121,7 @@ record CatchUp(Store store, ObjectReader objects, Path data) implements Operatio
             Plan plan;
             try {
                 plan = plan(parameters, cluster);
-            } catch (ConfigException e) {
+            } catch (RejectedException | ConfigException e) {
                 log.atWarn()
                         .addKeyValue("worker", name)
                         .addKeyValue("reason", e.getMessage())

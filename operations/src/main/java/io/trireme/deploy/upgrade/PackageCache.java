@@ -1,6 +1,7 @@
 package io.trireme.deploy.upgrade;
 
 import io.trireme.api.io.Durable;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.PrivateFolder;
 
@@ -32,7 +33,7 @@ final class PackageCache {
      * is complete and has its digest.
      *
      * @return whether it is complete
-     * @throws ConfigException if the part does not follow the last one, or the digest differs
+     * @throws RejectedException if the part does not follow the last one, or the digest differs
      */
     boolean write(String sha256, long size, long offset, byte[] chunk) throws IOException {
         Path file = file(sha256);
@@ -51,7 +52,7 @@ final class PackageCache {
                 return true;
             }
             if (offset > (Files.exists(part) ? Files.size(part) : 0)) {
-                throw new ConfigException("another upload has interrupted this one");
+                throw new RejectedException("another upload has interrupted this one");
             }
             try (var out = new RandomAccessFile(part.toFile(), "rw")) {
                 out.setLength(offset);
@@ -69,7 +70,7 @@ final class PackageCache {
     private boolean keep(Path part, String sha256) throws IOException {
         if (!PackageInfo.sha256(part).equals(sha256)) {
             Files.delete(part);
-            throw new ConfigException("the package has changed since it was verified");
+            throw new RejectedException("the package has changed since it was verified");
         }
         Durable.replace(part, file(sha256));
         return true;
@@ -90,12 +91,12 @@ final class PackageCache {
     }
 
     /**
-     * @throws ConfigException if this server lacks the package
+     * @throws RejectedException if this server lacks the package
      */
     byte[] read(String sha256, long offset) throws IOException {
         Path file = file(sha256);
         if (!Files.exists(file) || offset < 0 || offset >= Files.size(file)) {
-            throw new ConfigException("this server does not have that package");
+            throw new RejectedException("this server does not have that package");
         }
         try (var in = Files.newInputStream(file)) {
             in.skipNBytes(offset);

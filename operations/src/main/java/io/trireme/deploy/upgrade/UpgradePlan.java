@@ -2,7 +2,7 @@ package io.trireme.deploy.upgrade;
 
 import com.google.common.collect.Lists;
 
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.operations.ClusterState.Machine;
 import io.trireme.deploy.operations.Plan;
 import io.trireme.deploy.operations.Restarts;
@@ -38,7 +38,7 @@ record UpgradePlan(Upgrade upgrade, Map<String, MachineFacts> facts) {
     private static final int COPIES_MAX = 10;
 
     /**
-     * @throws ConfigException if the package does not fit the cluster or a machine
+     * @throws RejectedException if the package does not fit the cluster or a machine
      */
     Plan ofCluster(List<Machine> all, int clusterVersion) {
         requireSupported(clusterVersion);
@@ -102,12 +102,12 @@ record UpgradePlan(Upgrade upgrade, Map<String, MachineFacts> facts) {
     private void requireSupported(int clusterVersion) {
         Build build = target().build();
         if (build.newestVersion() < clusterVersion) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "%s supports cluster versions up to %d, and the cluster has version %d; only restoring a backup leads back to it"
                             .formatted(build.release(), build.newestVersion(), clusterVersion));
         }
         if (build.oldestVersion() > clusterVersion) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "%s needs cluster version %d or later, and the cluster has version %d; upgrade to a release in between first"
                             .formatted(build.release(), build.oldestVersion(), clusterVersion));
         }
@@ -139,7 +139,7 @@ record UpgradePlan(Upgrade upgrade, Map<String, MachineFacts> facts) {
             others.computeIfAbsent(group, _ -> new ArrayList<>()).add(machine.name());
         }
         if (!problems.isEmpty()) {
-            throw new ConfigException("the package does not fit: " + join(problems, "; "));
+            throw new RejectedException("the package does not fit: " + join(problems, "; "));
         }
         others.remove("");
         others.forEach((group, names) -> notes.add(group + ": " + join(names, ", ") + "."));
@@ -149,7 +149,7 @@ record UpgradePlan(Upgrade upgrade, Map<String, MachineFacts> facts) {
     /** An agent must not be newer than a server, so no server can be left out. */
     private static void requireWorker(Machine machine, boolean optedOut) {
         if (machine.server()) {
-            throw new ConfigException(
+            throw new RejectedException(
                     optedOut
                             ? "the server %s has opted out; install the package there and restart it, then repeat this command"
                                     .formatted(machine.name())

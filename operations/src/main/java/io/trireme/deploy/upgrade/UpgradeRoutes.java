@@ -8,6 +8,7 @@ import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.authorization.NodeIdentity;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.operations.JsonRoute;
@@ -99,7 +100,7 @@ record UpgradeRoutes(
                     200,
                     HttpHeaders.of("Content-Type", "application/octet-stream"),
                     packages.read(part.sha256(), part.offset()));
-        } catch (ConfigException e) {
+        } catch (RejectedException | ConfigException e) {
             throw conflict(e.getMessage());
         } catch (IOException e) {
             throw new ApiStatusException(ApiStatus.unavailable(e.toString()));

@@ -13,6 +13,7 @@ import io.trireme.deploy.addons.AddonStore.Spec;
 import io.trireme.deploy.addons.AddonStore.State;
 import io.trireme.deploy.addons.AddonStore.Stored;
 import io.trireme.deploy.addons.Change.Action;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.store.AnswerSpace;
 import io.trireme.store.Bytes;
@@ -120,7 +121,7 @@ final class AddonStoreTest {
 
     private static String rejection(Store keys, Change change) {
         var addons = new Addons(keys, null, List::of, () -> null, Optional.empty());
-        return assertThrows(ConfigException.class, () -> addons.plan(change)).getMessage();
+        return assertThrows(RejectedException.class, () -> addons.plan(change)).getMessage();
     }
 
     @Test

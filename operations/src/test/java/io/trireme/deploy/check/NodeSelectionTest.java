@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 
 import org.junit.jupiter.api.Test;
 
@@ -34,9 +34,10 @@ final class NodeSelectionTest {
 
     @Test
     void nothingToCheckIsAnError() {
-        assertThrows(ConfigException.class, () -> NodeSelection.of(nodes, List.of("d"), List.of()));
         assertThrows(
-                ConfigException.class, () -> NodeSelection.of(List.of(), List.of(), List.of()));
+                RejectedException.class, () -> NodeSelection.of(nodes, List.of("d"), List.of()));
+        assertThrows(
+                RejectedException.class, () -> NodeSelection.of(List.of(), List.of(), List.of()));
     }
 
     @Test

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.operations.ClusterState.Machine;
 import io.trireme.deploy.operations.Operations.Control;
 import io.trireme.deploy.operations.Progress.Phase;
@@ -252,7 +252,7 @@ public final class OperationSimulation {
     private void intervene(Control control) {
         try {
             operations.control(control, "admin");
-        } catch (ConfigException e) {
+        } catch (RejectedException e) {
             assertTrue(e.getMessage().contains("can no longer be undone"));
             assertTrue(hasPassedIrreversibleStep());
         }

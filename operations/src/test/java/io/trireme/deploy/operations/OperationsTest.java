@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.operations.ClusterState.Machine;
 import io.trireme.deploy.operations.Operations.Control;
 import io.trireme.deploy.operations.Operations.Request;
@@ -248,7 +248,7 @@ final class OperationsTest {
     }
 
     private static void assertRejected(Executable call, String... words) {
-        String message = assertThrows(ConfigException.class, call).getMessage();
+        String message = assertThrows(RejectedException.class, call).getMessage();
         assertTrue(List.of(words).stream().allMatch(message::contains), message);
     }
 

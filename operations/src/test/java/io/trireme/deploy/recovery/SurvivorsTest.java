@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.store.Members;
 import io.trireme.store.ratis.membership.LogEnd;
 
@@ -37,7 +37,7 @@ final class SurvivorsTest {
     }
 
     private static void assertRejected(String reason, Executable check) {
-        String message = assertThrows(ConfigException.class, check).getMessage();
+        String message = assertThrows(RejectedException.class, check).getMessage();
         assertTrue(message.startsWith(reason), message);
     }
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.operations.ClusterState.Machine;
 import io.trireme.deploy.operations.FixedCluster;
 import io.trireme.deploy.operations.OperationSimulation;
@@ -100,7 +100,7 @@ final class RestartKindTest {
     }
 
     private static void assertRejected(String text, Executable call) {
-        String message = assertThrows(ConfigException.class, call).getMessage();
+        String message = assertThrows(RejectedException.class, call).getMessage();
         assertTrue(message.contains(text), message);
     }
 }

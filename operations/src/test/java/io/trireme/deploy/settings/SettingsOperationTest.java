@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigSource;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.config.SettingsReport;
@@ -197,7 +197,7 @@ final class SettingsOperationTest {
     void keyOnACommandLineIsRejected() throws Exception {
         start("b", "--backup-retention=4");
 
-        var e = assertThrows(ConfigException.class, () -> set("backup-retention=5"));
+        var e = assertThrows(RejectedException.class, () -> set("backup-retention=5"));
 
         assertTrue(e.getMessage().startsWith("b has --backup-retention"), e::getMessage);
     }

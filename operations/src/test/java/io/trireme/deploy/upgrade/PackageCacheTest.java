@@ -9,6 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
 
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 
 import org.junit.jupiter.api.Test;
@@ -44,7 +45,7 @@ final class PackageCacheTest {
         assertFalse(write("abcdef", 0, "ab"));
         assertFalse(write("abcdef", 2, "cd"));
         assertFalse(write("abcdef", 2, "cd"));
-        assertThrows(ConfigException.class, () -> read("abcdef"));
+        assertThrows(RejectedException.class, () -> read("abcdef"));
 
         assertTrue(write("abcdef", 4, "ef"));
 
@@ -54,10 +55,10 @@ final class PackageCacheTest {
 
     @Test
     void gapsExcessOtherContentAndOtherNamesAreRejected() {
-        assertThrows(ConfigException.class, () -> write("abcd", 2, "cd"));
+        assertThrows(RejectedException.class, () -> write("abcd", 2, "cd"));
         assertThrows(ConfigException.class, () -> write("abcd", 0, "abcde"));
-        assertThrows(ConfigException.class, () -> write("abcd", 0, "abcX"));
-        assertThrows(ConfigException.class, () -> read("abcd"));
+        assertThrows(RejectedException.class, () -> write("abcd", 0, "abcX"));
+        assertThrows(RejectedException.class, () -> read("abcd"));
         assertThrows(ConfigException.class, () -> cache().read("../store", 0));
         assertThrows(
                 ConfigException.class,
@@ -74,7 +75,7 @@ final class PackageCacheTest {
         assertTrue(write("three", 0, "three"));
 
         assertEquals("one", read("one"));
-        assertThrows(ConfigException.class, () -> read("two"));
+        assertThrows(RejectedException.class, () -> read("two"));
         assertEquals("three", read("three"));
     }
 }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.operations.ClusterState.Machine;
 import io.trireme.deploy.operations.OperationSimulation;
 import io.trireme.deploy.operations.Plan;
@@ -51,7 +51,7 @@ final class UpgradePlanTest {
     }
 
     private void assertRejected(String message, int clusterVersion) {
-        var failure = assertThrows(ConfigException.class, () -> plan(clusterVersion));
+        var failure = assertThrows(RejectedException.class, () -> plan(clusterVersion));
         assertTrue(failure.getMessage().contains(message), failure::getMessage);
     }
 
