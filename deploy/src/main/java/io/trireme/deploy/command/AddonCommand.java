@@ -94,8 +94,7 @@ public final class AddonCommand implements Runnable {
         PrintWriter out = spec.commandLine().getOut();
         try (var client = cluster.client()) {
             var listing =
-                    OperationWatch.retry(
-                            () -> client.get(AddonRoutes.ADDONS, AddonRoutes.Listing.class));
+                    Retry.call(() -> client.get(AddonRoutes.ADDONS, AddonRoutes.Listing.class));
             if (output.isJson()) {
                 output.print(out, listing);
             } else if (listing.addons().isEmpty()) {

@@ -17,6 +17,7 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ShellText;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -65,8 +66,7 @@ public final class ChaosRunCommand implements Callable<Integer> {
             description = "test your own machines with the commands in this YAML file")
     private Optional<Path> targetFile = Optional.empty();
 
-    @Option(names = "--yes", description = "do not ask before acting on a --target")
-    private boolean yes;
+    @Mixin private Prompt prompt;
 
     @Option(
             names = "--servers",
@@ -180,7 +180,7 @@ public final class ChaosRunCommand implements Callable<Integer> {
             var file = TargetFile.read(targetFile.get());
             var target = CommandTarget.open(file, CertificateKubeconfig.read(file.kubeconfig()));
             selection.plan(target).forEach(progress::line);
-            confirm();
+            confirm(targetFile.get());
             return _ -> target;
         }
         boolean realNodes = runtime.equals(Optional.of(NodeRuntime.containerd));
@@ -192,8 +192,10 @@ public final class ChaosRunCommand implements Callable<Integer> {
         return cleanup -> LocalTarget.throwAway(launcher, servers.orElse(3), realNodes, cleanup);
     }
 
-    private void confirm() {
-        if (!yes && !Confirmation.ask(spec.commandLine(), "This disrupts the cluster. Continue?")) {
+    private void confirm(Path target) {
+        try {
+            prompt.require("This disrupts the cluster of " + target + ". Continue?");
+        } catch (IOException _) {
             throw new NotRunException("not confirmed; nothing was done");
         }
     }

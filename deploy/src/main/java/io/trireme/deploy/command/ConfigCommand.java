@@ -129,7 +129,7 @@ public final class ConfigCommand implements Runnable {
 
     private Document read() throws IOException, InterruptedException {
         try (var json = cluster.client()) {
-            return OperationWatch.retry(() -> json.get(SettingsRoute.PATH, Document.class));
+            return Retry.call(() -> json.get(SettingsRoute.PATH, Document.class));
         }
     }
 

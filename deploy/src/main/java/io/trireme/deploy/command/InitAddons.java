@@ -4,10 +4,10 @@ import io.trireme.deploy.addons.Addons;
 import io.trireme.deploy.addons.Change;
 import io.trireme.deploy.addons.ManifestFiles;
 import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.admin.ClientErrorException;
 import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.wait.Wait;
 
 import picocli.CommandLine.Option;
 
@@ -47,7 +47,7 @@ final class InitAddons {
         try (var client = new AdminClient(() -> connection(serverConfig))) {
             for (Change change : changes.values()) {
                 try {
-                    Change.Plan plan = OperationWatch.retry(() -> plan(client, change));
+                    Change.Plan plan = plan(client, change);
                     if (plan.needed() && !plan.version().isEmpty()) {
                         say.accept(
                                 "The cluster has another version of the add-on %s, and keeps it; `trireme addon add %s` shows what would change."
@@ -73,11 +73,8 @@ final class InitAddons {
      */
     private static Change.Plan plan(AdminClient client, Change change)
             throws IOException, InterruptedException {
-        try {
-            return AddonOptions.plan(client, change);
-        } catch (ClientErrorException e) {
-            throw new IOException(e.getMessage(), e);
-        }
+        return Wait.upTo(Retry.LIMIT)
+                .retry(() -> AddonOptions.plan(client, change), IOException.class::isInstance);
     }
 
     private static Endpoint connection(Path serverConfig) {

@@ -35,16 +35,14 @@ public final class LeaveCommand implements Callable<Integer> {
     private boolean force;
 
     @Mixin private MachineRun run;
+    @Mixin private Prompt prompt;
 
     private record Report(boolean dryRun, List<String> steps) {}
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        var options = new Leave.Options(dryRun, force, deleteCluster);
         return run.run(
-                machine ->
-                        new Report(
-                                dryRun,
-                                new Leave(machine, new Leave.Options(dryRun, force, deleteCluster))
-                                        .run()));
+                machine -> new Report(dryRun, new Leave(machine, options).run(prompt::confirm)));
     }
 }

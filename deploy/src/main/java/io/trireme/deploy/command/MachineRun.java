@@ -12,10 +12,8 @@ import io.trireme.node.agent.AgentConfigException;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -27,10 +25,7 @@ import java.util.Optional;
 
 /** The options and the frame that {@code init}, {@code join} and {@code leave} have in common. */
 final class MachineRun {
-    @Spec(Spec.Target.MIXEE)
-    private CommandSpec spec;
-
-    @Mixin private ReportFormat format;
+    @Mixin private ProgressDisplay display;
 
     @Option(
             names = "--timeout",
@@ -57,9 +52,7 @@ final class MachineRun {
     }
 
     void print(Object report) {
-        if (format.isJson()) {
-            format.print(spec.commandLine().getOut(), report);
-        }
+        display.report(report);
     }
 
     Optional<CheckReport> checkNode(Machine machine) throws InterruptedException {
@@ -75,14 +68,12 @@ final class MachineRun {
         // An operator who raises --timeout has a slow machine.
         Duration limit =
                 Collections.max(List.of(ClusterCheck.TIMEOUT_DEFAULT, timeout.dividedBy(5)));
-        return new ClusterCheck(limit, new SecureRandom(), this::say);
+        return new ClusterCheck(limit, new SecureRandom(), display::progress);
     }
 
-    /** With {@code -o json}, the standard output is kept for the report. */
+    /** Prints a plan or a result. */
     void say(String line) {
-        var out = format.isJson() ? spec.commandLine().getErr() : spec.commandLine().getOut();
-        out.println(line);
-        out.flush();
+        display.result(line);
     }
 
     static AgentConfig parseAgent(List<String> arguments) {

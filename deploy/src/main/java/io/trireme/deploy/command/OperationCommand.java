@@ -42,17 +42,17 @@ public final class OperationCommand implements Runnable {
     int status(@Mixin ReportFormat output) throws IOException, InterruptedException {
         try (var json = cluster.client()) {
             var client = new OperationsClient(json);
-            Optional<OperationStatus> status = OperationWatch.retry(() -> client.find(""));
+            Optional<OperationStatus> status = Retry.call(() -> client.find(""));
             if (output.isJson()) {
                 output.print(out(), Map.of("operation", status));
             } else if (status.isEmpty()) {
                 out().println("No operation has run.");
             } else {
-                OperationOptions.print(OperationWatch.retry(client::lastPlan), out());
+                OperationOptions.print(cluster, Retry.call(client::lastPlan), out()::println);
                 out().println(
                                 "Started by %s at %s."
                                         .formatted(status.get().user(), status.get().started()));
-                OperationWatch.printResult(status.get(), out());
+                OperationWatch.printResult(status.get(), out()::println);
             }
             out().flush();
             return 0;
@@ -66,13 +66,13 @@ public final class OperationCommand implements Runnable {
                 "Exits with 1 unless it finishes."
             },
             mixinStandardHelpOptions = true)
-    int watch() throws IOException, InterruptedException {
+    int watch(@Mixin OperationWatch watch) throws IOException, InterruptedException {
         try (var json = cluster.client()) {
             var client = new OperationsClient(json);
             OperationStatus status =
-                    OperationWatch.retry(() -> client.find(""))
+                    Retry.call(() -> client.find(""))
                             .orElseThrow(() -> new IOException("no operation has run"));
-            return OperationWatch.exitCode(follow(client, status));
+            return OperationWatch.exitCode(follow(watch, client, status));
         }
     }
 
@@ -83,7 +83,7 @@ public final class OperationCommand implements Runnable {
     int pause() throws IOException, InterruptedException {
         try (var json = cluster.client()) {
             var client = new OperationsClient(json);
-            OperationStatus status = OperationWatch.retry(() -> client.control(Control.PAUSE));
+            OperationStatus status = Retry.call(() -> client.control(Control.PAUSE));
             out().println("The " + status.describe());
             out().println(
                             "No further step begins until `%s`."
@@ -97,11 +97,11 @@ public final class OperationCommand implements Runnable {
             name = "resume",
             description = "Continues a paused operation, and shows its progress.",
             mixinStandardHelpOptions = true)
-    int resume() throws IOException, InterruptedException {
+    int resume(@Mixin OperationWatch watch) throws IOException, InterruptedException {
         try (var json = cluster.client()) {
             var client = new OperationsClient(json);
             return OperationWatch.exitCode(
-                    follow(client, OperationWatch.retry(() -> client.control(Control.RESUME))));
+                    follow(watch, client, Retry.call(() -> client.control(Control.RESUME))));
         }
     }
 
@@ -114,13 +114,17 @@ public final class OperationCommand implements Runnable {
                             names = "--force",
                             description =
                                     "end the operation at once and undo nothing; machines may then differ, and a step that runs may still restart its server")
-                    boolean force)
+                    boolean force,
+            @Mixin Prompt prompt,
+            @Mixin OperationWatch watch)
             throws IOException, InterruptedException {
+        if (force) {
+            prompt.confirm("End the operation of " + cluster.name() + " without undoing it?");
+        }
         try (var json = cluster.client()) {
             var client = new OperationsClient(json);
             Control control = force ? Control.ABANDON : Control.ABORT;
-            OperationStatus end =
-                    follow(client, OperationWatch.retry(() -> client.control(control)));
+            OperationStatus end = follow(watch, client, Retry.call(() -> client.control(control)));
             return end.progress().phase().active() ? 1 : 0;
         }
     }
@@ -147,11 +151,11 @@ public final class OperationCommand implements Runnable {
         return cluster.local();
     }
 
-    private OperationStatus follow(OperationsClient client, OperationStatus status)
+    private OperationStatus follow(
+            OperationWatch watch, OperationsClient client, OperationStatus status)
             throws IOException, InterruptedException {
-        var plan = OperationWatch.retry(client::lastPlan);
-        return new OperationWatch(client, plan, out(), cluster)
-                .follow(status.id(), status.progress().index());
+        var plan = Retry.call(client::lastPlan);
+        return watch.follow(cluster, client, plan, status.id(), status.progress().index());
     }
 
     private PrintWriter out() {

@@ -2,37 +2,28 @@ package io.trireme.deploy.command;
 
 import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.admin.ClientErrorException;
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
+import io.trireme.deploy.command.OperationWatch.Report;
 import io.trireme.deploy.operations.Operations.Request;
 import io.trireme.deploy.operations.Operations.Submission;
 import io.trireme.deploy.operations.OperationsClient;
 import io.trireme.deploy.operations.Plan;
 import io.trireme.deploy.operations.Step;
 
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /** The options and the course of a command that starts an operation. */
 final class OperationOptions {
-    @Spec(Spec.Target.MIXEE)
-    private CommandSpec spec;
-
-    @Option(names = "--dry-run", description = "print the plan, and change nothing")
-    private boolean dryRun;
-
-    @Option(
-            names = {"-y", "--yes"},
-            description = "do not ask for confirmation")
-    private boolean yes;
-
-    @Option(names = "--no-wait", description = "return once the operation has started")
-    private boolean noWait;
+    @Mixin private ChangeOptions options;
+    @Mixin private Prompt prompt;
+    @Mixin private OperationWatch watch;
 
     @Option(
             names = "--allow-downtime",
@@ -46,7 +37,11 @@ final class OperationOptions {
 
     /** Whether a successful {@link #run} has seen the operation end. */
     boolean waitsForEnd() {
-        return !dryRun && !noWait;
+        return !options.dryRun && !options.noWait;
+    }
+
+    ProgressDisplay display() {
+        return watch.display();
     }
 
     /** Prints the plan, asks, starts the operation and waits for it. Returns the exit code. */
@@ -61,30 +56,37 @@ final class OperationOptions {
             Map<String, String> parameters,
             Preparation preparation)
             throws IOException, InterruptedException {
-        PrintWriter out = spec.commandLine().getOut();
+        options.requireValid();
+        ProgressDisplay display = display();
         try (AdminClient json = cluster.client()) {
             var client = new OperationsClient(json);
             var request = new Request(kind, parameters, allowDowntime);
             Plan plan = plan(client, request);
-            print(plan, out);
-            if (dryRun || plan.steps().isEmpty()) {
+            print(cluster, plan, display::result);
+            if (options.dryRun || plan.steps().isEmpty()) {
+                display.report(
+                        new Report(cluster.name(), plan, Optional.empty(), Optional.empty()));
                 return 0;
             }
-            if (!yes && !Confirmation.ask(spec.commandLine(), "Start it?")) {
-                throw new IOException("not confirmed; nothing was changed");
-            }
+            prompt.require("Start it on " + cluster.name() + "?");
             preparation.run();
             var submission = new Submission(UUID.randomUUID().toString(), request, plan.digest());
-            submit(client, submission);
-            out.println(
-                    "Started. It goes on if you close this terminal; see `%s`."
-                            .formatted(cluster.hint("operation status")));
-            out.flush();
-            return noWait
-                    ? 0
-                    : OperationWatch.exitCode(
-                            new OperationWatch(client, plan, out, cluster)
-                                    .follow(submission.id(), 0));
+            String status = cluster.hint("operation status");
+            submit(client, submission, status);
+            String started =
+                    "Started. It goes on if you close this terminal; see `" + status + "`.";
+            if (options.noWait) {
+                display.result(started);
+                display.report(
+                        new Report(
+                                cluster.name(),
+                                plan,
+                                Optional.of(submission.id()),
+                                Optional.empty()));
+                return 0;
+            }
+            display.progress(started);
+            return OperationWatch.exitCode(watch.follow(cluster, client, plan, submission.id(), 0));
         }
     }
 
@@ -92,43 +94,45 @@ final class OperationOptions {
     private static Plan plan(OperationsClient client, Request request)
             throws IOException, InterruptedException {
         try {
-            return OperationWatch.retry(() -> client.plan(request));
+            return Retry.call(() -> client.plan(request));
         } catch (ClientErrorException e) {
-            throw new ConfigException(e.getMessage(), e);
+            throw new RejectedException(e.getMessage(), e);
         }
     }
 
-    private static void submit(OperationsClient client, Submission submission)
+    private static void submit(OperationsClient client, Submission submission, String statusHint)
             throws IOException, InterruptedException {
         try {
             var _ =
-                    OperationWatch.retry(
+                    Retry.call(
                             () -> {
                                 client.submit(submission);
                                 return submission;
                             });
         } catch (ClientErrorException e) {
-            throw new ConfigException(e.getMessage(), e);
+            throw new RejectedException(e.getMessage(), e);
         } catch (IOException e) {
             throw new IOException(
                     e.getMessage()
-                            + "; whether it has started is unknown, see `trireme operation status`",
+                            + "; whether it has started is unknown, see `"
+                            + statusHint
+                            + "`",
                     e);
         }
     }
 
-    static void print(Plan plan, PrintWriter out) {
-        out.println(plan.steps().isEmpty() ? "Nothing to do." : "Plan: " + plan.summary());
+    static void print(ClusterTarget cluster, Plan plan, Consumer<String> out) {
+        out.accept("Cluster: " + cluster.name());
+        out.accept(plan.steps().isEmpty() ? "Nothing to do." : "Plan: " + plan.summary());
         int number = 0;
         for (Step step : plan.steps()) {
-            out.println(
+            out.accept(
                     "%4d. %s%s"
                             .formatted(
                                     ++number,
                                     step.description(),
                                     step.irreversible() ? " (cannot be undone)" : ""));
         }
-        plan.notes().forEach(out::println);
-        out.flush();
+        plan.notes().forEach(out);
     }
 }

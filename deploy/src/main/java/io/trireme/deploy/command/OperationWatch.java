@@ -1,155 +1,139 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.admin.ClientErrorException;
 import io.trireme.deploy.operations.OperationStatus;
 import io.trireme.deploy.operations.OperationsClient;
 import io.trireme.deploy.operations.Plan;
 import io.trireme.deploy.operations.Progress;
 import io.trireme.deploy.operations.Progress.Phase;
 import io.trireme.deploy.operations.Step;
+import io.trireme.deploy.wait.Wait;
+
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
-/** Prints an operation's progress until it ends or needs the operator. */
+/** Follows an operation until it ends, needs the operator, or outlasts {@code --wait}. */
 final class OperationWatch {
-    private static final Duration POLL = Duration.ofMillis(500);
-    private static final Duration RETRY_LIMIT = Duration.ofSeconds(15);
-
     /** Above the reboot of a single server. */
     private static final Duration SILENCE_LIMIT = Duration.ofMinutes(20);
 
-    private final OperationsClient client;
-    private final Plan plan;
-    private final PrintWriter out;
-    private final ClusterTarget cluster;
+    @Option(
+            names = "--wait",
+            paramLabel = "DURATION",
+            converter = WaitOption.Converter.class,
+            description =
+                    "how long to wait for the end; the operation goes on afterwards (default: no limit)")
+    private Duration limit = ChronoUnit.FOREVER.getDuration();
+
+    @Mixin private ProgressDisplay display;
     private int announced;
     private int undoing = -1;
-    private String remark = "";
 
-    /** A request that may be repeated. */
-    interface Call<T> {
-        T send() throws IOException, InterruptedException;
-    }
+    /**
+     * @param id empty if nothing was started
+     * @param operation its last status; empty if the command did not follow it
+     */
+    record Report(
+            String cluster, Plan plan, Optional<String> id, Optional<OperationStatus> operation) {}
 
-    OperationWatch(OperationsClient client, Plan plan, PrintWriter out, ClusterTarget cluster) {
-        this.client = client;
-        this.plan = plan;
-        this.out = out;
-        this.cluster = cluster;
-    }
-
-    /** Repeats a call through an election. */
-    static <T> T retry(Call<T> call) throws IOException, InterruptedException {
-        return retry(call, RETRY_LIMIT);
-    }
-
-    private static <T> T retry(Call<T> call, Duration limit)
-            throws IOException, InterruptedException {
-        long start = System.nanoTime();
-        while (true) {
-            try {
-                return call.send();
-            } catch (IOException e) {
-                if (e instanceof ClientErrorException
-                        || System.nanoTime() - start > limit.toNanos()) {
-                    throw e;
-                }
-                Thread.sleep(POLL);
-            }
-        }
+    ProgressDisplay display() {
+        return display;
     }
 
     /**
      * @param first the index of the first step to print
      * @return the last status
      */
-    OperationStatus follow(String id, int first) throws IOException, InterruptedException {
+    OperationStatus follow(
+            ClusterTarget cluster, OperationsClient client, Plan plan, String id, int first)
+            throws IOException, InterruptedException {
         announced = first;
-        while (true) {
-            OperationStatus status = read(id);
-            Progress progress = status.progress();
-            printSteps(progress);
-            if (!progress.phase().active()) {
-                printResult(status, out);
-                return status;
+        Wait wait = Wait.upTo(limit).every(Retry.PAUSE);
+        OperationStatus status;
+        do {
+            status = read(client, id, wait);
+            printSteps(plan, status.progress());
+            if (!status.progress().phase().active() || isStuck(status.progress())) {
+                break;
             }
-            if (progress.paused() && progress.current().failures() > 0) {
-                out.println("The " + status.describe());
-                out.println(
-                        "Remove the cause, and run `%s`."
-                                .formatted(cluster.hint("operation resume")));
-                out.flush();
-                return status;
-            }
-            remark(status.remark());
-            Thread.sleep(POLL);
+            display.details(List.of(status.remark()));
+        } while (wait.pause());
+        printResult(status, display::result);
+        if (isStuck(status.progress())) {
+            display.result("Remove the cause, and run `" + cluster.hint("operation resume") + "`.");
+        } else if (status.progress().phase().active()) {
+            String watch = cluster.hint("operation watch");
+            display.result("It has not ended within --wait, and goes on; see `" + watch + "`.");
         }
+        display.report(new Report(cluster.name(), plan, Optional.of(id), Optional.of(status)));
+        return status;
     }
 
-    private OperationStatus read(String id) throws IOException, InterruptedException {
-        Call<Optional<OperationStatus>> call = () -> client.find(id);
+    private static boolean isStuck(Progress progress) {
+        return progress.paused() && progress.current().failures() > 0;
+    }
+
+    private OperationStatus read(OperationsClient client, String id, Wait wait)
+            throws IOException, InterruptedException {
+        Wait silence = Wait.upTo(SILENCE_LIMIT);
         Optional<OperationStatus> found;
         try {
-            found = retry(call);
+            found = wait.retry(() -> client.find(id), e -> tolerates(e, silence.elapsed()));
         } catch (IOException e) {
-            remark("no response from the cluster: " + e.getMessage());
-            found = retry(call, SILENCE_LIMIT);
+            throw new IOException(
+                    "cannot follow the operation, which may go on: " + e.getMessage(), e);
         }
-        return found.orElseThrow(
-                () ->
-                        new IOException(
-                                "the operation has ended, and later ones have replaced its result"));
+        String gone = "the operation has ended, and later ones have replaced its result";
+        return found.orElseThrow(() -> new IOException(gone));
     }
 
-    private void printSteps(Progress progress) {
+    /** A server that has just restarted may reject a request for a moment. */
+    private boolean tolerates(Exception failure, Duration silence) {
+        if (silence.compareTo(Retry.LIMIT) < 0) {
+            return failure instanceof IOException;
+        }
+        display.details(List.of("no response from the cluster"));
+        return Retry.isTemporary(failure) && silence.compareTo(SILENCE_LIMIT) < 0;
+    }
+
+    private void printSteps(Plan plan, Progress progress) {
+        int count = plan.steps().size();
         boolean forward = progress.phase() == Phase.RUNNING || progress.phase() == Phase.FINISHED;
         while (forward && announced <= progress.index()) {
             Step step = plan.steps().get(announced++);
             boolean skipped = progress.skipped().contains(step.task().machine());
-            line(announced, step.description() + (skipped ? ": skipped" : ""));
+            display.step(announced, count, step.description() + (skipped ? ": skipped" : ""));
         }
         if (progress.phase() == Phase.UNDOING && undoing != progress.index()) {
             if (undoing < 0) {
-                out.println("Undoing the steps. The cause: " + progress.cause());
+                display.progress("Undoing the steps. The cause: " + progress.cause());
             }
             undoing = progress.index();
-            line(undoing + 1, "undo: " + plan.steps().get(undoing).description());
+            display.step(undoing + 1, count, "undo: " + plan.steps().get(undoing).description());
         }
-    }
-
-    private void line(int number, String text) {
-        out.println("[%d/%d] %s".formatted(number, plan.steps().size(), text));
-        out.flush();
-        remark = "";
-    }
-
-    private void remark(String text) {
-        if (!text.isEmpty() && !text.equals(remark)) {
-            out.print(text.indent(6));
-            out.flush();
-        }
-        remark = text;
     }
 
     static int exitCode(OperationStatus status) {
         return status.progress().phase() == Phase.FINISHED ? 0 : 1;
     }
 
-    static void printResult(OperationStatus status, PrintWriter out) {
+    static void printResult(OperationStatus status, Consumer<String> out) {
         Progress progress = status.progress();
-        out.println("The " + status.describe());
+        out.accept("The " + status.describe());
         if (!progress.skipped().isEmpty()) {
-            out.println(
+            out.accept(
                     "Skipped, since they were off or gone: "
                             + String.join(", ", progress.skipped()));
         }
         if (!progress.notUndone().isEmpty()) {
-            out.println(
+            out.accept(
                     "Not undone, since they were off: " + String.join(", ", progress.notUndone()));
         }
-        out.flush();
     }
 }

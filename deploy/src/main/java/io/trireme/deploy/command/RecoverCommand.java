@@ -57,10 +57,7 @@ public final class RecoverCommand implements Callable<Integer> {
             description = "print the plan and what may be lost, and change nothing")
     private boolean dryRun;
 
-    @Option(
-            names = {"-y", "--yes"},
-            description = "do not ask for confirmation")
-    private boolean yes;
+    @Mixin private Prompt prompt;
 
     @Mixin private MachineRun run;
 
@@ -103,9 +100,7 @@ public final class RecoverCommand implements Callable<Integer> {
             run.say("\nNothing was changed (--dry-run).");
             return new Report(true, plan.others(), Optional.empty(), Optional.empty());
         }
-        if (!yes && !Confirmation.ask(spec.commandLine(), "Recover the cluster on this server?")) {
-            throw new IOException("cancelled; nothing was changed");
-        }
+        prompt.require("Recover the cluster of " + file + " on this server?");
         Optional<RejoinCommands> join = Optional.empty();
         if (machine.isPresent()) {
             join = Optional.of(recover.run(plan, machine.get()));

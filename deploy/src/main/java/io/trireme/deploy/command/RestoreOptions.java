@@ -46,6 +46,7 @@ final class RestoreOptions {
 
     @Mixin private ClusterOptions options;
     @Mixin private RestoreKeyOptions keys;
+    @Mixin private Prompt prompt;
 
     @Option(
             names = "--dry-run",
@@ -299,7 +300,11 @@ final class RestoreOptions {
                 point.isDrill()
                         ? "The old cluster is not changed, and can keep running."
                         : "The old cluster is not changed; stop it before clients use the new one.");
-        return !ends();
+        if (ends()) {
+            return false;
+        }
+        prompt.confirm("Restore the cluster " + point.summary().origin().clusterId() + " here?");
+        return true;
     }
 
     /** Whether all that was asked for is what was said by now; says so. */

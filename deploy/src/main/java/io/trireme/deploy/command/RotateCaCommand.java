@@ -6,14 +6,10 @@ import io.trireme.deploy.rotation.RotationReport;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 
@@ -26,7 +22,7 @@ import java.util.concurrent.Callable;
         },
         mixinStandardHelpOptions = true)
 final class RotateCaCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec;
+
     @ParentCommand private CertificatesCommand parent;
     @Mixin private OperationOptions operation;
     @Mixin private UnarchivedOption unarchived;
@@ -46,24 +42,24 @@ final class RotateCaCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         ClusterTarget cluster = parent.cluster();
+        ProgressDisplay display = operation.display();
         var parameters = new TreeMap<>(unarchived.parameters());
         if (force) {
             parameters.put(RotationPlans.FORCE, "true");
         }
         if (finish) {
             parameters.put(RotationPlans.FINISH, "true");
-            print(report(cluster).lines());
+            report(cluster).lines().forEach(display::result);
             return operation.run(cluster, RotationPlans.KIND, parameters);
         }
         int exitCode = operation.run(cluster, RotationPlans.KIND, parameters);
         if (exitCode == 0 && operation.waitsForEnd()) {
-            print(report(cluster).nodeLines());
+            report(cluster).nodeLines().forEach(display::result);
             // Otherwise the servers could miss what the operator does next with an old certificate.
             Thread.sleep(RotationReport.RECORDING_DELAY);
-            print(
-                    List.of(
-                            "Give users new kubeconfigs. Restart the DaemonSets of CNI plugins, and pods that read their token only once. Then run `%s`."
-                                    .formatted(cluster.hint("certificates rotate-ca --finish"))));
+            display.result(
+                    "Give users new kubeconfigs. Restart the DaemonSets of CNI plugins, and pods that read their token only once. Then run `%s`."
+                            .formatted(cluster.hint("certificates rotate-ca --finish")));
         }
         return exitCode;
     }
@@ -71,13 +67,7 @@ final class RotateCaCommand implements Callable<Integer> {
     private static RotationReport report(ClusterTarget cluster)
             throws IOException, InterruptedException {
         try (AdminClient json = cluster.client()) {
-            return OperationWatch.retry(() -> json.get(RotationReport.PATH, RotationReport.class));
+            return Retry.call(() -> json.get(RotationReport.PATH, RotationReport.class));
         }
-    }
-
-    private void print(List<String> lines) {
-        PrintWriter out = spec.commandLine().getOut();
-        lines.forEach(out::println);
-        out.flush();
     }
 }

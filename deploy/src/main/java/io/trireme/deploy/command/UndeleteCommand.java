@@ -54,8 +54,8 @@ public final class UndeleteCommand implements Callable<Integer> {
     @Option(names = "--dry-run", description = "print the plan, and change nothing")
     private boolean dryRun;
 
-    @Option(names = "--yes", description = "do not ask")
-    private boolean yes;
+    @Mixin private Prompt prompt;
+    @Mixin private ProgressDisplay display;
 
     @Option(
             names = "--timeout",
@@ -66,6 +66,12 @@ public final class UndeleteCommand implements Callable<Integer> {
     private Duration timeout = Duration.ofMinutes(2);
 
     @Mixin private ClusterTarget cluster;
+
+    /**
+     * @param objects the API paths of the plan's objects
+     */
+    private record Report(
+            String target, long revision, boolean dryRun, boolean changed, List<String> objects) {}
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -79,7 +85,7 @@ public final class UndeleteCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "--revision must not be negative");
         }
 
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = display.results();
         try (var client = HistoryClient.open(cluster.endpoint())) {
             UndeletePlan plan =
                     client.plan(
@@ -87,26 +93,24 @@ public final class UndeleteCommand implements Callable<Integer> {
                             namespace.orElse(cluster.namespace()),
                             object.name(),
                             revision);
+            out.println("Cluster: " + cluster.name());
             var undelete = new Undelete(client, plan, out, timeout);
             boolean work = undelete.preview(ZoneId.systemDefault());
             if (dryRun) {
                 out.println("This is a dry run; nothing was changed.");
             } else if (work) {
-                confirm();
+                prompt.require("Bring these back in " + cluster.name() + "?");
                 undelete.run();
                 out.println("Done.");
             } else {
                 undelete.requireComplete();
                 out.println("Nothing to do.");
             }
+            var paths = plan.steps().stream().map(UndeletePlan.Step::path).toList();
+            display.report(
+                    new Report(plan.target(), plan.revision(), dryRun, work && !dryRun, paths));
         }
         out.flush();
         return 0;
-    }
-
-    private void confirm() throws IOException {
-        if (!yes && !Confirmation.ask(spec.commandLine(), "Bring these back?")) {
-            throw new IOException("not confirmed; nothing was changed");
-        }
     }
 }

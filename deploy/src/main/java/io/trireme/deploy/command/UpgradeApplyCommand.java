@@ -11,14 +11,11 @@ import io.trireme.deploy.upgrade.UpgradeClient;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,7 +42,6 @@ final class UpgradeApplyCommand implements Callable<Integer> {
 
     private static final Duration ROLLBACK_MAX = Duration.ofHours(1);
 
-    @Spec private CommandSpec spec;
     @ParentCommand private UpgradeCommand parent;
     @Mixin private OperationOptions operation;
 
@@ -117,11 +113,10 @@ final class UpgradeApplyCommand implements Callable<Integer> {
     /** Every server gets the package, so that a machine can fetch it from any. */
     private void upload(Path file, PackageInfo info, Map<String, AdminClient> servers)
             throws IOException, InterruptedException {
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(
-                "Uploading %d MiB to %s."
-                        .formatted(info.bytes() >> 20, String.join(", ", servers.keySet())));
-        out.flush();
+        String names = String.join(", ", servers.keySet());
+        operation
+                .display()
+                .progress("Uploading %d MiB to %s.".formatted(info.bytes() >> 20, names));
         Request<PackageInfo> upload =
                 client -> {
                     client.upload(file, info);
@@ -147,7 +142,7 @@ final class UpgradeApplyCommand implements Callable<Integer> {
     private static <T> T call(Map.Entry<String, AdminClient> server, Request<T> request)
             throws IOException, InterruptedException {
         try (var client = new UpgradeClient(server.getValue())) {
-            return OperationWatch.retry(() -> request.send(client));
+            return Retry.call(() -> request.send(client));
         } catch (IOException e) {
             throw new IOException(
                     "%s: %s; an upgrade needs every server, and nothing was changed"

@@ -121,8 +121,12 @@ public final class UpgradeCommand implements Runnable {
                 "Afterwards no server can be rolled back."
             },
             mixinStandardHelpOptions = true)
-    int finish(@Mixin ReportFormat output, @Mixin TimeoutOption timeout)
+    int finish(@Mixin Prompt prompt, @Mixin ReportFormat output, @Mixin TimeoutOption timeout)
             throws IOException, InterruptedException {
+        prompt.confirm(
+                "Finish the upgrade of "
+                        + cluster.name()
+                        + "? No server can be rolled back afterwards.");
         int version;
         try (var reader = cluster.statusReader(timeout.orElse(TIMEOUT))) {
             version = reader.finishUpgrade(upgradedLeader(reader.read()));

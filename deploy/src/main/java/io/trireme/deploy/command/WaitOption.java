@@ -1,5 +1,8 @@
 package io.trireme.deploy.command;
 
+import io.trireme.deploy.wait.Wait;
+
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
@@ -7,43 +10,39 @@ import java.time.Duration;
 
 /** The option {@code --wait} of a command that begins work which the servers finish. */
 final class WaitOption {
-    private static final Duration POLL = Duration.ofMillis(250);
 
     @Option(
             names = "--wait",
             paramLabel = "DURATION",
             defaultValue = "10m",
-            converter = TimeoutOption.Converter.class,
+            converter = Converter.class,
             description = "how long to wait for the servers to finish (default: ${DEFAULT-VALUE})")
     private Duration limit;
 
-    /** One reading of the servers' progress. */
-    interface Poll<T> {
-        /**
-         * @throws IOException the work has not finished, or its progress cannot be read
-         */
-        T requireFinished() throws IOException, InterruptedException;
+    /** Reads a duration as {@code --timeout} does. Zero means one check without a wait. */
+    static final class Converter implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            return text.matches("0+(ms|s|m|h)?")
+                    ? Duration.ZERO
+                    : new TimeoutOption.Converter().convert(text);
+        }
     }
 
     /**
      * @param work such as {@code purge}
      * @param command the one whose {@code status} shows the progress
+     * @param poll fails until the work has finished
      */
-    <T> T until(String work, String command, Poll<T> poll)
+    <T> T until(String work, String command, Wait.Attempt<T, IOException> poll)
             throws IOException, InterruptedException {
-        long start = System.nanoTime();
-        while (true) {
-            try {
-                return poll.requireFinished();
-            } catch (IOException e) {
-                if (System.nanoTime() - start > limit.toNanos()) {
-                    throw new IOException(
-                            "the %s has not finished (%s); the servers continue it, see trireme %s status"
-                                    .formatted(work, e.getMessage(), command),
-                            e);
-                }
-            }
-            Thread.sleep(POLL);
+        try {
+            return Wait.upTo(limit).retry(poll, IOException.class::isInstance);
+        } catch (IOException e) {
+            throw new IOException(
+                    "the %s has not finished (%s); the servers continue it, see trireme %s status"
+                            .formatted(work, e.getMessage(), command),
+                    e);
         }
     }
 }

@@ -49,13 +49,18 @@ public final class Leave {
 
     private record Step(String description, Waiter.Action action) {}
 
+    /** Asks the operator, and fails if the answer is no. */
+    public interface Confirmation {
+        void ask(String question) throws IOException;
+    }
+
     public Leave(Machine machine, Options options) {
         this.machine = machine;
         this.options = options;
     }
 
     /** Reports the steps, takes them unless this is a dry run, and returns their descriptions. */
-    public List<String> run() throws IOException, InterruptedException {
+    public List<String> run(Confirmation confirmation) throws IOException, InterruptedException {
         if (!Files.exists(machine.files().installRecord())) {
             throw new RejectedException(
                     "this machine was not set up by `trireme init` or `trireme join`, or has left already");
@@ -70,11 +75,17 @@ public final class Leave {
         }
         Optional<NodeRemoval> node = options.force() ? Optional.empty() : NodeRemoval.find(machine);
         try {
+            String cluster = clusterName(server);
+            machine.report("Cluster: " + cluster);
             plan(server, node);
             machine.report("Leaving takes these steps:");
             steps.forEach(step -> machine.report("  - " + step.description()));
-            for (Step step : options.dryRun() ? List.<Step>of() : steps) {
-                step.action().run();
+            if (!options.dryRun()) {
+                confirmation.ask("Take this machine out of " + cluster + "?");
+                machine.waiter().resetDeadline();
+                for (Step step : steps) {
+                    step.action().run();
+                }
             }
         } finally {
             node.ifPresent(NodeRemoval::close);
@@ -86,6 +97,15 @@ public final class Leave {
                                 ? "This machine is ready for `trireme join` or `trireme init`."
                                 : "This machine has left the cluster.");
         return steps.stream().map(Step::description).toList();
+    }
+
+    private String clusterName(Optional<ServerConfig> server) throws IOException {
+        if (server.isPresent()) {
+            return "the cluster at https://" + server.get().apiForClients();
+        }
+        return machine.findAgent()
+                .map(agent -> "the cluster at " + agent.join().servers().getFirst())
+                .orElse("an unfinished installation");
     }
 
     private void plan(Optional<ServerConfig> server, Optional<NodeRemoval> node)

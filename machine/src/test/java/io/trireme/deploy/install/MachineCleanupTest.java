@@ -166,6 +166,26 @@ final class MachineCleanupTest {
     }
 
     @Test
+    void declinedLeaveNamesTheClusterAndChangesNothing() throws Exception {
+        install(Map.of());
+        var leave = new Leave(machine, new Leave.Options(false, true, true));
+
+        var declined =
+                assertThrows(
+                        IOException.class,
+                        () ->
+                                leave.run(
+                                        question -> {
+                                            throw new IOException(question);
+                                        }));
+
+        assertEquals(
+                "Take this machine out of the cluster at https://192.0.2.11:6443?",
+                declined.getMessage());
+        assertTrue(Files.exists(files.serverConfig()));
+    }
+
+    @Test
     void lastServerIsNotSentToAnotherServer() throws Exception {
         install(Map.of());
 
@@ -175,7 +195,7 @@ final class MachineCleanupTest {
                 List.of(
                         "a is the last server: the cluster is deleted.",
                         "Leaving takes these steps:"),
-                reported.subList(0, 2));
+                reported.subList(1, 3));
     }
 
     @Test
@@ -218,7 +238,7 @@ final class MachineCleanupTest {
         assertFails(
                 RejectedException.class,
                 "has data; restore the file",
-                () -> new Leave(machine, new Leave.Options(false, false, false)).run());
+                () -> new Leave(machine, new Leave.Options(false, false, false)).run(_ -> {}));
 
         assertTrue(MachineFiles.hasContent(files.store()));
         assertEquals(Set.of(Service.SERVER), running);
@@ -375,7 +395,7 @@ final class MachineCleanupTest {
     }
 
     private void forceLeave() throws IOException, InterruptedException {
-        new Leave(machine, new Leave.Options(false, true, true)).run();
+        new Leave(machine, new Leave.Options(false, true, true)).run(_ -> {});
     }
 
     private static void write(Path file, String text) throws IOException {

@@ -1,0 +1,24 @@
+package io.trireme.deploy.command;
+
+import io.trireme.deploy.admin.ClientErrorException;
+import io.trireme.deploy.wait.Wait;
+
+import java.io.IOException;
+import java.time.Duration;
+
+/** The rule for repeating a request: through an election, but not after a rejection. */
+final class Retry {
+    static final Duration LIMIT = Duration.ofSeconds(15);
+    static final Duration PAUSE = Duration.ofMillis(500);
+
+    private Retry() {}
+
+    static <T> T call(Wait.Attempt<T, IOException> request)
+            throws IOException, InterruptedException {
+        return Wait.upTo(LIMIT).every(PAUSE).retry(request, Retry::isTemporary);
+    }
+
+    static boolean isTemporary(Exception failure) {
+        return failure instanceof IOException && !(failure instanceof ClientErrorException);
+    }
+}
