@@ -1,5 +1,6 @@
 package io.trireme.deploy.archive;
 
+import io.trireme.deploy.backup.BackupDirectory;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.RecoveryKeys;
@@ -92,6 +93,16 @@ public final class ArchiveSource implements AutoCloseable {
             }
         }
         return stretches;
+    }
+
+    /** What can be restored from a server's own archive, which may not have begun yet. */
+    public static List<Stretch> stretches(BackupDirectory server) throws IOException {
+        if (Files.notExists(server.archive())) {
+            return List.of();
+        }
+        try (var source = at(new ArchiveUrl.Directory(server.archive()))) {
+            return source.stretches();
+        }
     }
 
     /** What can be restored from this archive, oldest first. */

@@ -72,13 +72,22 @@ public final class RestorePoint {
 
     /** As {@link #seal}, to a file of any name. */
     public static Path sealTo(ServerConfig config, Path target) throws IOException {
+        return requireSecrets(config).write(target);
+    }
+
+    /** As {@link #seal}, but returns the content of the file. */
+    public static byte[] sealed(ServerConfig config) throws IOException {
+        return requireSecrets(config).seal();
+    }
+
+    private static SealedSecrets requireSecrets(ServerConfig config) throws IOException {
         var secrets = SealedSecrets.of(config);
         if (secrets.findRecoveryKey().isEmpty()) {
             throw new ConfigException(
                     "%s is missing; run `trireme pki --dir DIR --server %s=ADDRESS` where the CAs are, and copy recovery.key to every server"
                             .formatted(RecoveryKey.file(config.pkiDir()), config.name()));
         }
-        return secrets.write(target);
+        return secrets;
     }
 
     /**

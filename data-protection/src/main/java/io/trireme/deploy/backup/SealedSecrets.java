@@ -15,6 +15,7 @@ import io.trireme.deploy.settings.stored.ConfiguredFiles;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -89,15 +90,20 @@ record SealedSecrets(
                 .map(text -> RecoveryKey.parse(text, RecoveryKey.FILE_NAME));
     }
 
+    /** The content of the file. */
+    byte[] seal() {
+        byte[] sealed =
+                findRecoveryKey()
+                        .orElseThrow()
+                        .seal(HEADER, JsonMapper.shared().writeValueAsBytes(this));
+        return ByteBuffer.allocate(HEADER.length + sealed.length).put(HEADER).put(sealed).array();
+    }
+
     /** Writes a new file, and reads it back. */
     Path write(Path target) throws IOException {
         RecoveryKey key = findRecoveryKey().orElseThrow();
         try (var file = NewFile.begin(target)) {
-            file.write(
-                    out -> {
-                        out.write(HEADER);
-                        out.write(key.seal(HEADER, JsonMapper.shared().writeValueAsBytes(this)));
-                    });
+            file.write(out -> out.write(seal()));
             if (!read(file.part(), RecoveryKeys.of(key)).equals(this)) {
                 throw new IOException(file.part() + " does not hold what was written");
             }

@@ -2,6 +2,7 @@ package io.trireme.deploy.embedded;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -13,9 +14,12 @@ import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.ControlPlane;
+import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.JoinObjects;
 import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.deploy.server.Server;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -41,14 +45,13 @@ import java.util.TreeSet;
 import javax.net.ssl.SSLContext;
 
 /**
- * Calls every route and subresource of a server with each of its verbs, as four callers, and
+ * Calls every route and subresource of a server with each of its verbs, as each kind of caller, and
  * compares what they may do with {@code route-access.txt}. The requests name an object that does
  * not exist and have an invalid body or selector, so they end just after authorization.
  */
 final class RouteAccessIT {
     private static final Path TABLE = Path.of("src/test/resources/route-access.txt");
-    private static final String RBAC =
-            "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings";
+    private static final String RBAC = "/apis/rbac.authorization.k8s.io/v1/";
     private static final String METRICS = "/apis/metrics.k8s.io/v1beta1";
     private static final String NO_MATCH = "?labelSelector=%3D%3D";
 
@@ -113,11 +116,9 @@ final class RouteAccessIT {
                                 kubernetes.ca(), kubernetes.certificate(), kubernetes.key()));
         JoinObjects.ensure(
                 admin, new HostPort("127.0.0.1", kubernetes.address().getPort()), kubernetes.ca());
-        String binding =
-                "{'metadata':{'name':'e'},'roleRef':{'kind':'ClusterRole','name':'edit'},'subjects':[{'kind':'User','name':'editor'}]}";
-        assertTrue(admin.call(call("POST", RBAC, binding.replace('\'', '"'))).success());
-        // A list waits until the caches, by which the authorizers decide, are current.
-        assertEquals(1, get(RBAC).path("items").size());
+        create(
+                "clusterroles",
+                "{'metadata':{'name':'paths'},'rules':[{'verbs':['*'],'nonResourceURLs':['*']}]}");
         var node =
                 ClusterPki.openOrCreate(kubernetes.ca().getParent(), Instant.now()).issueNode("n1");
         callers =
@@ -125,7 +126,28 @@ final class RouteAccessIT {
                         client(TlsContexts.trusting(Files.readAllBytes(kubernetes.ca()))),
                         admin.impersonating("nobody"),
                         client(TlsContexts.mutual(node.ca(), node.certificate(), node.key())),
-                        admin.impersonating("editor"));
+                        bound("namespaces/default/rolebindings", "edit"),
+                        bound("clusterrolebindings", "view"),
+                        bound("clusterrolebindings", "trireme:status-reader"),
+                        bound("clusterrolebindings", "trireme:operator"),
+                        bound("clusterrolebindings", "paths"),
+                        bound("clusterrolebindings", "cluster-admin"));
+    }
+
+    /** A user that has one ClusterRole. */
+    private ApiClient bound(String bindings, String role) throws InterruptedException {
+        create(
+                bindings,
+                "{'metadata':{'name':'has-%1$s'},'roleRef':{'kind':'ClusterRole','name':'%1$s'},'subjects':[{'kind':'User','name':'has-%1$s'}]}"
+                        .formatted(role));
+        return admin.impersonating("has-" + role);
+    }
+
+    private void create(String collection, String object) throws InterruptedException {
+        assertTrue(
+                admin.call(call("POST", RBAC + collection, object.replace('\'', '"'))).success());
+        // A list waits until the caches, by which the authorizers decide, are current.
+        assertFalse(get(RBAC + collection).path("items").isEmpty());
     }
 
     private ApiClient client(SSLContext tls) {
@@ -142,19 +164,28 @@ final class RouteAccessIT {
 
     /** Trireme's own routes are in no discovery document, so they are read from the classes. */
     private static Set<String> ownPaths() throws IOException, URISyntaxException {
-        var location =
-                Path.of(
-                        ControlPlane.class
-                                .getProtectionDomain()
-                                .getCodeSource()
-                                .getLocation()
-                                .toURI());
-        if (Files.isDirectory(location)) {
-            return pathConstants(location);
+        var paths = new TreeSet<String>();
+        for (Class<?> ofModule :
+                List.of(
+                        ServerConfig.class,
+                        RestorePoint.class,
+                        JoinObjects.class,
+                        Server.class,
+                        ControlPlane.class)) {
+            var location =
+                    Path.of(ofModule.getProtectionDomain().getCodeSource().getLocation().toURI());
+            if (Files.isDirectory(location)) {
+                paths.addAll(pathConstants(location));
+            } else {
+                try (var jar = FileSystems.newFileSystem(location)) {
+                    paths.addAll(pathConstants(jar.getPath("/")));
+                }
+            }
         }
-        try (var jar = FileSystems.newFileSystem(location)) {
-            return pathConstants(jar.getPath("/"));
-        }
+        assertTrue(
+                paths.containsAll(List.of("/trireme/v1/join/setup", "/trireme/v1/archive/purge")),
+                paths::toString);
+        return paths;
     }
 
     private static Set<String> pathConstants(Path root) throws IOException {
@@ -173,14 +204,20 @@ final class RouteAccessIT {
                 }
             }
         }
-        assertTrue(paths.contains("/trireme/v1/join/setup"), paths::toString);
+
         return paths;
     }
 
     private void probePath(String row, String path) throws InterruptedException {
-        probe(
-                row,
-                new TreeMap<>(Map.of("get", ApiCall.get(path), "post", call("POST", path, "{"))));
+        var calls =
+                new TreeMap<>(Map.of("get", ApiCall.get(path), "post", call("POST", path, "{")));
+        if (path.startsWith("/trireme/")) {
+            calls.put("head", call("HEAD", path, ""));
+            calls.put("put", call("PUT", path, "{"));
+            calls.put("patch", call("PATCH", path, "{"));
+            calls.put("delete", call("DELETE", path, ""));
+        }
+        probe(row, calls);
     }
 
     private void probeResources(String groupVersion) throws InterruptedException {

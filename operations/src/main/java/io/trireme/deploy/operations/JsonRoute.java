@@ -61,4 +61,11 @@ public final class JsonRoute {
                     ApiStatus.badRequest("invalid body: " + e.getOriginalMessage()));
         }
     }
+
+    /** Rejects a body, whose options the route would otherwise ignore. */
+    public static void requireNoBody(ApiRequest request) {
+        if (request.body().length > 0) {
+            throw new ApiStatusException(ApiStatus.badRequest("the body must be empty"));
+        }
+    }
 }

@@ -12,6 +12,7 @@ import io.trireme.apiserver.User;
 import io.trireme.apiserver.server.PublicFiles;
 import io.trireme.client.ApiClient;
 import io.trireme.deploy.certificates.CertificateRotation;
+import io.trireme.deploy.certificates.CertificateRoutes;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.JoinApi;
@@ -240,6 +241,16 @@ public final class CaRotation implements OperationKind, OperationLoops.Observer 
                     throw new ApiStatusException(ApiStatus.methodNotAllowed());
                 }
                 return JsonRoute.reply(this::report);
+            }
+            if (action.isPresent()
+                    && request.method().equals("POST")
+                    && List.of(CertificateRoutes.RENEW, CredentialRoute.PATH)
+                            .contains(request.path())) {
+                throw new ApiStatusException(
+                        ApiStatus.bare(
+                                409,
+                                "Conflict",
+                                "a CA rotation is running; try again when it has ended"));
             }
             if (action.isPresent()) {
                 rejectJoin(

@@ -9,14 +9,14 @@ import java.security.NoSuchAlgorithmException;
  * The numbers by which etcd's clients know a cluster and its members, made of Trireme's names: the
  * first eight bytes of a SHA-256, so that every member says the same. Never zero.
  */
-final class EtcdIds {
+public final class EtcdIds {
     private EtcdIds() {}
 
     static long ofCluster(String clusterId) {
         return number("cluster " + clusterId);
     }
 
-    static long ofMember(String clusterId, String member) {
+    public static long ofMember(String clusterId, String member) {
         return number("member " + clusterId + ' ' + member);
     }
 

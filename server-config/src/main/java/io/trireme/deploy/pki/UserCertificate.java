@@ -16,6 +16,8 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -35,20 +37,52 @@ public record UserCertificate(String certificate, String key) {
     public static UserCertificate issue(
             Path pkiDir, CertificateAuthority.Subject user, Instant now, Duration lifetime)
             throws IOException {
+        // As ASN.1 strings: Bouncy Castle would interpret a leading # or backslash.
+        var subject = new X500NameBuilder();
+        user.organizations().forEach(group -> subject.addRDN(BCStyle.O, new DERUTF8String(group)));
+        subject.addRDN(BCStyle.CN, new DERUTF8String(user.commonName()));
+        var pair = CertificateAuthority.newRsaKeyPair();
+        return new UserCertificate(
+                sign(pkiDir, subject.build(), pair.getPublic(), now, now.plus(lifetime)),
+                PemFiles.privateKey(pair.getPrivate()));
+    }
+
+    /** A server that returns the PEM of a certificate for a public key. */
+    public interface Issuer {
+        String issue(PublicKey key) throws IOException, InterruptedException;
+    }
+
+    /** Generates an RSA key, which stays on this machine, and has it certified. */
+    public static UserCertificate request(Issuer issuer) throws IOException, InterruptedException {
+        var pair = CertificateAuthority.newRsaKeyPair();
+        return new UserCertificate(
+                issuer.issue(pair.getPublic()), PemFiles.privateKey(pair.getPrivate()));
+    }
+
+    /**
+     * Returns the PEM of a certificate for a new key, with the subject and the expiry of an old
+     * one.
+     */
+    public static String reissue(Path pkiDir, X509Certificate old, PublicKey key, Instant now)
+            throws IOException {
+        return sign(
+                pkiDir,
+                X500Name.getInstance(old.getSubjectX500Principal().getEncoded()),
+                key,
+                now,
+                old.getNotAfter().toInstant());
+    }
+
+    private static String sign(
+            Path pkiDir, X500Name subject, PublicKey key, Instant now, Instant expiry)
+            throws IOException {
         Path caKey = pkiDir.resolve("ca.key");
         if (!Files.exists(caKey)) {
             throw new ConfigException(
                     caKey + " is missing; copy it from the directory that `trireme pki` wrote");
         }
         var ca = CertificateAuthority.open(pkiDir.resolve("ca.crt"), caKey, now);
-        // As ASN.1 strings: Bouncy Castle would interpret a leading # or backslash.
-        var subject = new X500NameBuilder();
-        user.organizations().forEach(group -> subject.addRDN(BCStyle.O, new DERUTF8String(group)));
-        subject.addRDN(BCStyle.CN, new DERUTF8String(user.commonName()));
-        Instant end =
-                Collections.min(
-                        List.of(now.plus(lifetime), ca.certificate().getNotAfter().toInstant()));
-        var pair = CertificateAuthority.newRsaKeyPair();
+        Instant end = Collections.min(List.of(expiry, ca.certificate().getNotAfter().toInstant()));
         var builder =
                 new JcaX509v3CertificateBuilder(
                         X500Name.getInstance(
@@ -56,16 +90,15 @@ public record UserCertificate(String certificate, String key) {
                         CertificateAuthority.newSerial(),
                         Date.from(now.minus(CLOCK_SKEW_MAX)),
                         Date.from(end),
-                        subject.build(),
-                        pair.getPublic());
+                        subject,
+                        key);
         builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
         builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
         builder.addExtension(
                 Extension.extendedKeyUsage,
                 false,
                 new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth));
-        return new UserCertificate(
-                PemFiles.certificate(ca.signed(builder)), PemFiles.privateKey(pair.getPrivate()));
+        return PemFiles.certificate(ca.signed(builder));
     }
 
     @Override

@@ -8,25 +8,23 @@ import io.trireme.apiserver.User;
 import io.trireme.apiserver.authorization.NodeIdentity;
 import io.trireme.apiserver.rbac.Attributes;
 import io.trireme.apiserver.rbac.Authorizer;
+import io.trireme.deploy.addons.AddonRoutes;
+import io.trireme.node.loadbalancer.AnnouncedPool;
 
 import java.util.List;
 
 /**
- * The routes for which the right to the path is not enough: a caller also needs every verb on every
- * resource. They can set {@code token-file}, install a package, choose a key or erase history.
+ * The guard of the routes for which the right to the path is not enough: a caller also needs every
+ * verb on every resource. They can set {@code token-file}, install a package, copy the store or
+ * erase history. Every request that is not a read is guarded unless it is excepted here, so a new
+ * route starts out closed.
  */
 record AdministratorRoutes(Authorizer authorizer) {
-    /** Every method but GET is guarded, at these paths and below them. */
-    private static final List<String> GUARDED =
-            List.of(
-                    "/trireme/v1/tokens",
-                    "/trireme/v1/operations",
-                    "/trireme/v1/upgrade",
-                    "/trireme/v1/secrets",
-                    "/trireme/v1/archive");
-
-    /** GET is guarded too, because an add-on's errors may quote a Secret. */
-    private static final String ADDONS = "/trireme/v1/addons";
+    /**
+     * These routes check their callers themselves, by a proof of the shared secrets or a node's
+     * name.
+     */
+    private static final String JOIN = "/trireme/v1/join/";
 
     /** These routes confine a node to its own tasks. */
     private static final String TASKS = "/trireme/v1/operations/tasks/";
@@ -47,11 +45,15 @@ record AdministratorRoutes(Authorizer authorizer) {
 
     private static boolean isGuarded(ApiRequest request, User user) {
         String path = request.path();
-        if (path.startsWith(TASKS)) {
+        // The pool comes with the key of its election.
+        if (path.startsWith(TASKS) || path.equals(AnnouncedPool.PATH)) {
             return NodeIdentity.findName(user).isEmpty();
         }
-        return path.startsWith(ADDONS)
-                || (!request.method().equals("GET") && GUARDED.stream().anyMatch(path::startsWith));
+        // An add-on's errors may quote a Secret.
+        if (path.startsWith(AddonRoutes.ADDONS)) {
+            return true;
+        }
+        return !path.startsWith(JOIN) && !List.of("GET", "HEAD").contains(request.method());
     }
 
     private boolean isAdministrator(User user) {

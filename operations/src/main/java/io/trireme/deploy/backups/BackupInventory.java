@@ -1,0 +1,58 @@
+package io.trireme.deploy.backups;
+
+import io.trireme.deploy.archive.ArchiveSource;
+import io.trireme.deploy.backup.BackupDirectory;
+import io.trireme.deploy.backup.RestorePoint;
+import io.trireme.deploy.config.ArchiveUrl;
+import io.trireme.deploy.config.ServerConfig;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The copies in one server's backup-dir. The components are the fields of a JSON document.
+ *
+ * @param backups the scheduled backups, the oldest first
+ * @param stretches the moments that can be restored from the server's archive
+ * @param offSite the server's {@code archive-url}
+ */
+public record BackupInventory(
+        List<BackupFile> backups, List<ArchiveSource.Stretch> stretches, Optional<String> offSite) {
+    /**
+     * One scheduled backup.
+     *
+     * @param secrets whether sealed secrets lie beside it
+     */
+    public record BackupFile(String file, String time, long sizeBytes, boolean secrets) {}
+
+    public static BackupInventory read(ServerConfig server) throws IOException {
+        return new BackupInventory(
+                files(server),
+                ArchiveSource.stretches(new BackupDirectory(server)),
+                server.backups().archive().offSite().map(ArchiveUrl::toString));
+    }
+
+    /** The scheduled backups, including those of other servers that share the directory. */
+    public static List<BackupFile> files(ServerConfig server) throws IOException {
+        var files = new ArrayList<BackupFile>();
+        for (var backup : new BackupDirectory(server).all()) {
+            Path file = backup.file();
+            try {
+                files.add(
+                        new BackupFile(
+                                file.toString(),
+                                backup.time().toString(),
+                                Files.size(file),
+                                Files.exists(RestorePoint.secretsFile(file))));
+            } catch (NoSuchFileException _) {
+                // It has expired since the directory was listed.
+            }
+        }
+        return files;
+    }
+}
