@@ -176,7 +176,7 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {job: trireme, instance: bad, severity: ticket}
-            exp_annotations: {summary: "The archive of bad is paused or failed its rehearsal. `trireme archive status` says why."}
+            exp_annotations: {summary: "The archive of bad is paused or failed its rehearsal. `trireme backup status` says why."}
   - interval: 1m
     input_series:
       - {series: 'apiserver_request_total{code="500"}', values: 0+10x30}

@@ -105,7 +105,7 @@ groups:
         for: 10m
         labels: {severity: ticket}
         annotations:
-          summary: "The archive of {{ $labels.instance }} is paused or failed its rehearsal. `trireme archive status` says why."
+          summary: "The archive of {{ $labels.instance }} is paused or failed its rehearsal. `trireme backup status` says why."
       - alert: TriremeApiErrors
         expr: sum(rate(apiserver_request_total{code=~"5.."}[5m])) / sum(rate(apiserver_request_total[5m])) > 0.05
         for: 5m

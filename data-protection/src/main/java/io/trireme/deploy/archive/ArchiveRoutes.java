@@ -11,7 +11,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 import java.util.Map;
 
-/** The routes of {@code trireme archive}, guarded by RBAC as non-resource paths. */
+/** The routes of {@code trireme backup} for the archive, guarded by RBAC as non-resource paths. */
 public record ArchiveRoutes(Archive archive) {
     /** GET returns this server's {@link ArchiveStatus}. */
     public static final String STATUS = "/trireme/v1/archive";

@@ -122,7 +122,7 @@ public record ArchiveStatus(
                                                     warnings.add(
                                                             "the off-site archive has a gap that ends at "
                                                                     + time
-                                                                    + "; see `trireme archive list`"));
+                                                                    + "; see `trireme backup list`"));
                         });
         return warnings;
     }

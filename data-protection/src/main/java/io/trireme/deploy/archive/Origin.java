@@ -76,7 +76,7 @@ record Origin(
         return fork.isEmpty() || !ArchiveStatus.isRecent(time, now)
                 ? Optional.empty()
                 : Optional.of(
-                        "%s is a new one, %s. The former archive is kept, and may have writes that the cluster has lost; see `trireme archive list`"
+                        "%s is a new one, %s. The former archive is kept, and may have writes that the cluster has lost; see `trireme backup list`"
                                 .formatted(archive, describe()));
     }
 }

@@ -179,7 +179,7 @@ public final class Replay {
                 catalog.keyIds(first, last).stream().filter(id -> keys.find(id).isEmpty()).toList();
         if (!missing.isEmpty()) {
             throw new ConfigException(
-                    "%s was sealed with another recovery key: revision %d needs the key %s, but you passed %s. Repeat --recovery-key for each key; `trireme archive list` shows which key opens what"
+                    "%s was sealed with another recovery key: revision %d needs the key %s, but you passed %s. Repeat --recovery-key for each key; `trireme backup list` shows which key opens what"
                             .formatted(
                                     source.url(),
                                     last,

@@ -35,7 +35,7 @@ record SealRequest(StoreKey key) {
         return Optional.of(
                 state.startsWith(FAILING)
                         ? state.substring(FAILING.length())
-                        : "no server confirmed the upload within %d s; see `trireme archive status`"
+                        : "no server confirmed the upload within %d s; see `trireme backup status`"
                                 .formatted(limit.toSeconds()));
     }
 

@@ -63,7 +63,7 @@ record SnapshotFile(Path file) implements Source {
         }
         if (head.startsWith("TRIREME-BACKUP")) {
             throw new ConfigException(
-                    file + " is a Trireme backup; use `init --restore` or `store restore`");
+                    file + " is a Trireme backup; use `init --restore` or `backup restore`");
         }
         if (head.startsWith("\u001f\u008b")) {
             throw new ConfigException(file + " is compressed with gzip; decompress it first");

@@ -1,6 +1,9 @@
 package io.trireme.deploy.command;
 
+import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.backup.BackupDirectory;
+import io.trireme.deploy.backups.BackupInventory;
+import io.trireme.deploy.backups.BackupRoutes;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
@@ -10,27 +13,89 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
 /** The commands that apply to archives and backup files alike. */
 @Command(
         name = "backup",
-        description = "Verifies that an archive or a backup file would restore.",
+        description = "Creates, lists, verifies and restores backups and the archive of changes.",
+        subcommands = {BackupCreateCommand.class, BackupRestoreCommand.class},
         mixinStandardHelpOptions = true)
 public final class BackupCommand implements Runnable {
     @Spec private CommandSpec spec;
-    @Mixin private ClusterTarget cluster;
 
     @Override
     public void run() {
         spec.commandLine().usage(spec.commandLine().getOut());
+    }
+
+    @Command(
+            name = "list",
+            description = {
+                "Lists the scheduled backups and the archive of every server.",
+                "With a URL, it shows what can be restored from that archive, and with which recovery keys. That needs no cluster and no key."
+            },
+            mixinStandardHelpOptions = true)
+    int list(
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "URL",
+                            description =
+                                    "s3://BUCKET/PREFIX, or a directory such as a server's backup-dir")
+                    Optional<String> url,
+            @Mixin ClusterTarget cluster,
+            @Mixin ReportFormat output,
+            @Mixin TimeoutOption timeout)
+            throws IOException, InterruptedException {
+        if (url.isEmpty()) {
+            var listing = BackupListing.read(cluster, timeout.orElse(AdminClient.TIMEOUT));
+            output.print(spec.commandLine().getOut(), listing, listing.text());
+        } else if (cluster.isNamed()) {
+            throw new ParameterException(
+                    spec.subcommands().get("list"), "name either an archive's URL or a cluster");
+        } else {
+            var listing = ArchiveListing.read(url.get());
+            output.print(spec.commandLine().getOut(), listing, listing.text());
+        }
+        return 0;
+    }
+
+    @Command(
+            name = "status",
+            description = {
+                "Shows each server's last backup and archive, the off-site copy and the last rehearsals.",
+                "Exits with 1 if there is a warning."
+            },
+            mixinStandardHelpOptions = true)
+    int status(
+            @Mixin ClusterTarget cluster, @Mixin ReportFormat output, @Mixin TimeoutOption timeout)
+            throws IOException, InterruptedException {
+        try (var client = cluster.client(timeout.orElse(AdminClient.TIMEOUT))) {
+            var status = BackupStatus.read(client, InstantSource.system());
+            output.print(spec.commandLine().getOut(), status, status.text());
+            return status.warnings().isEmpty() ? 0 : 1;
+        }
+    }
+
+    @Command(
+            name = "purge",
+            description = {
+                "Deletes all history from the archive, on every server and off site, and begins it again with a full backup.",
+                "Run it after `secrets rotate` to be rid of old values. It cannot be undone. Scheduled backups stay."
+            },
+            mixinStandardHelpOptions = true)
+    int purge(@Mixin ClusterTarget cluster, @Mixin ArchivePurge purge)
+            throws IOException, InterruptedException {
+        return purge.run(cluster);
     }
 
     @Command(
@@ -60,20 +125,23 @@ public final class BackupCommand implements Runnable {
                             description =
                                     "where to put the scratch server; needs twice the store's size free (default: /var/tmp, or the temporary directory)")
                     Optional<Path> work,
+            @Mixin ClusterTarget cluster,
             @Mixin ReportFormat output)
             throws IOException, InterruptedException {
         PrintWriter err = spec.commandLine().getErr();
         RecoveryKeys keys = RecoveryKeys.read(keyFiles);
         // A malformed URL may hold a password, so it must not reach the report.
         var _ = url.filter(ArchiveUrl::isArchive).map(ArchiveUrl::parse);
-        Optional<ServerConfig> server =
-                url.isEmpty() || cluster.isNamed() ? Optional.of(ownServer()) : Optional.empty();
-        String source = url.orElseGet(() -> archiveOf(server.orElseThrow()));
+        String source = url.orElseGet(() -> archiveOf(ownServer(cluster)));
+        Optional<String> clusterId =
+                url.isEmpty() || cluster.isNamed()
+                        ? Optional.of(clusterId(cluster))
+                        : Optional.empty();
         VerifyReport report;
         try (var scratch = ScratchDirectory.create(work, err)) {
             report =
                     new BackupVerifier(keys, scratch.path(), err::println)
-                            .verify(source, server.map(ServerConfig::clusterId));
+                            .verify(source, clusterId);
         }
         if (output.isJson()) {
             output.print(spec.commandLine().getOut(), report);
@@ -86,7 +154,17 @@ public final class BackupCommand implements Runnable {
         return report.restorable() ? 0 : 1;
     }
 
-    private ServerConfig ownServer() throws IOException {
+    private static String clusterId(ClusterTarget cluster)
+            throws IOException, InterruptedException {
+        if (!cluster.isRemote()) {
+            return ownServer(cluster).clusterId();
+        }
+        try (var client = cluster.client()) {
+            return client.get(BackupRoutes.BACKUPS, BackupInventory.class).clusterId();
+        }
+    }
+
+    private static ServerConfig ownServer(ClusterTarget cluster) {
         try {
             return cluster.serversHere().getFirst();
         } catch (ConfigException e) {
@@ -100,7 +178,7 @@ public final class BackupCommand implements Runnable {
     private static String archiveOf(ServerConfig server) {
         if (!server.backups().archive().isOn()) {
             throw new ConfigException(
-                    "this server keeps no archive; name a backup file, which `trireme store backups` lists");
+                    "this server keeps no archive; name a backup file, which `trireme backup list` lists");
         }
         return server.backups()
                 .archive()

@@ -67,7 +67,7 @@ final class BackupVerifier {
             String found = point.summary().origin().clusterId();
             if (!clusterId.orElse(found).equals(found)) {
                 throw new ConfigException(
-                        "the archive is that of the cluster %s, but this is %s; see `trireme archive status`"
+                        "the archive is that of the cluster %s, but this is %s; see `trireme backup status`"
                                 .formatted(found, clusterId.orElseThrow()));
             }
             newest = Optional.of(restore(point));

@@ -278,6 +278,12 @@ final class ClusterTarget {
         };
     }
 
+    /** The kubeconfig by which the cluster was chosen. */
+    Optional<NamedKubeconfig> findKubeconfig() {
+        choose();
+        return named;
+    }
+
     Optional<OwnCluster> findOwn() {
         choose();
         return own;

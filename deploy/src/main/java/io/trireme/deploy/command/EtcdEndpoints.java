@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 
@@ -83,13 +82,15 @@ record EtcdEndpoints(String clusterId, SequencedMap<String, HostPort> addresses,
         T ask(InetSocketAddress door, EtcdTls tls) throws IOException;
     }
 
-    /** The door of one server alone; empty if it is not known. */
-    Optional<EtcdEndpoints> only(String server) {
-        return Optional.ofNullable(addresses.get(server))
-                .map(
-                        door ->
-                                new EtcdEndpoints(
-                                        clusterId, new LinkedHashMap<>(Map.of(server, door)), tls));
+    /**
+     * Empty if the command must use the Kubernetes API: from another machine, or without {@code
+     * etcd-bind}.
+     */
+    static Optional<EtcdEndpoints> find(ClusterTarget cluster) throws IOException {
+        return cluster.isRemote()
+                        || cluster.server().filter(own -> own.etcd().isEmpty()).isPresent()
+                ? Optional.empty()
+                : Optional.of(cluster.doors());
     }
 
     /**

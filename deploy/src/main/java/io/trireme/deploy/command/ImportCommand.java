@@ -27,7 +27,7 @@ import java.util.concurrent.Callable;
         name = "import",
         description = {
             "Converts a kubeadm or k3s cluster into a backup, with its objects, CAs and service account key.",
-            "`init --restore` and `store restore` create the cluster from it; `init --import` does both steps. The source is only read."
+            "`init --restore` and `backup restore` create the cluster from it; `init --import` does both steps. The source is only read."
         },
         sortOptions = false,
         abbreviateSynopsis = true,
@@ -108,7 +108,7 @@ public final class ImportCommand implements Callable<Integer> {
                 To create the cluster on this machine, with the options above:
                   sudo trireme init --restore %2$s
                 To look at it in a local cluster:
-                  trireme store restore %2$s --nodes 0"""
+                  trireme backup restore %2$s --nodes 0"""
                         .formatted(target, files));
     }
 

@@ -1,63 +1,56 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.store.etcd.MembersClient.Listed;
-import io.trireme.store.etcd.MembersClient.Standing;
+import io.trireme.deploy.admin.RejectedException;
+import io.trireme.deploy.members.StoreMember;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
- * Who leads a cluster's store, and who shall.
+ * A transfer of the store's leadership.
  *
- * @param leader who leads now
  * @param successor may be the leader itself; then there is nothing to do
  */
-record LeaderMove(Listed leader, Listed successor) {
+record LeaderMove(String leader, String successor) {
     /**
-     * Chooses the successor: who is wanted, or else, of the voters that answered, the one that is
-     * furthest in the log. One that does not answer is never chosen, since the leader takes no
-     * writes while it waits for it.
+     * Chooses the named member, or else the responding voter that is furthest in the log. A member
+     * that does not respond is never chosen by default, since the leader takes no writes while it
+     * waits for it.
      *
-     * @param standings of the members that answered
-     * @throws ConfigException if nobody, or nobody who may lead, can be chosen
+     * @param applied the last applied log index of each member that responds
+     * @throws RejectedException if no voter can be chosen
      */
     static LeaderMove plan(
-            List<Listed> members,
-            Listed leader,
-            List<Standing> standings,
+            List<StoreMember> members,
+            String leader,
+            Map<String, Long> applied,
             Optional<String> wanted) {
         if (wanted.isPresent()) {
-            Listed successor = StoreMemberCommand.require(members, wanted.get());
-            if (successor.member().learner()) {
-                throw new ConfigException(
+            if (StoreMembers.require(members, wanted.get()).learner()) {
+                throw new RejectedException(
                         wanted.get()
                                 + " is a learner, which cannot become the leader; promote it first");
             }
-            return new LeaderMove(leader, successor);
+            return new LeaderMove(leader, wanted.get());
         }
-        List<Listed> voters =
+        List<String> voters =
                 members.stream()
-                        .filter(one -> !one.member().learner() && one.number() != leader.number())
+                        .filter(one -> !one.learner() && !one.name().equals(leader))
+                        .map(StoreMember::name)
                         .toList();
         if (voters.isEmpty()) {
-            throw new ConfigException("there is no other voting member");
+            throw new RejectedException("there is no other voting member");
         }
-        return standings.stream()
-                .sorted(Comparator.comparingLong(Standing::appliedIndex).reversed())
-                .flatMap(
-                        standing ->
-                                voters.stream().filter(one -> one.number() == standing.number()))
-                .findFirst()
+        return voters.stream()
+                .filter(applied::containsKey)
+                .max(Comparator.comparing(applied::get))
                 .map(successor -> new LeaderMove(leader, successor))
                 .orElseThrow(
                         () ->
-                                new ConfigException(
-                                        "no other member's etcd API is reachable from here; name the new"
-                                                + " leader, one of "
-                                                + voters.stream()
-                                                        .map(one -> one.member().id())
-                                                        .toList()));
+                                new RejectedException(
+                                        "no other member is reachable from here; name the new leader, one of "
+                                                + voters));
     }
 }

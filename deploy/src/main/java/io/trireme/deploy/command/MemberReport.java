@@ -1,13 +1,12 @@
 package io.trireme.deploy.command;
 
-import io.trireme.store.Members.Member;
-import io.trireme.store.etcd.MembersClient.Listed;
+import io.trireme.deploy.members.StoreMember;
 
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.Optional;
 
 /** The output of {@code store member}: sentences and a table, or one JSON document. */
 record MemberReport(PrintWriter out, boolean json) {
@@ -18,12 +17,12 @@ record MemberReport(PrintWriter out, boolean json) {
         }
     }
 
-    void list(List<Listed> members) {
+    void list(List<StoreMember> members) {
         print(members, false);
     }
 
     /** Reports the quorum and the members after a change, or after its dry run. */
-    void changed(List<Listed> before, List<Listed> after, boolean dryRun) {
+    void changed(List<StoreMember> before, List<StoreMember> after, boolean dryRun) {
         long was = voters(before);
         long is = voters(after);
         String votes =
@@ -39,21 +38,15 @@ record MemberReport(PrintWriter out, boolean json) {
         }
     }
 
-    static long voters(List<Listed> members) {
-        return members.stream().filter(listed -> !listed.member().learner()).count();
+    static long voters(List<StoreMember> members) {
+        return members.stream().filter(listed -> !listed.learner()).count();
     }
 
     static String role(boolean learner) {
         return learner ? "learner" : "voter";
     }
 
-    private static Optional<String> findId(Listed listed) {
-        return listed.number() == MemberPreview.NO_ID
-                ? Optional.empty()
-                : Optional.of(Long.toHexString(listed.number()));
-    }
-
-    private void print(List<Listed> members, boolean dryRun) {
+    private void print(List<StoreMember> members, boolean dryRun) {
         if (json) {
             printJson(members, dryRun);
         } else {
@@ -62,31 +55,21 @@ record MemberReport(PrintWriter out, boolean json) {
         out.flush();
     }
 
-    private void printJson(List<Listed> members, boolean dryRun) {
+    private void printJson(List<StoreMember> members, boolean dryRun) {
         var root = JsonNodeFactory.instance.objectNode().put("dryRun", dryRun);
-        var list = root.putArray("members");
-        for (Listed listed : members) {
-            Member member = listed.member();
-            list.addObject()
-                    .put("name", member.id())
-                    .put("id", findId(listed).orElse(null))
-                    .put("peer", member.address())
-                    .put("clientUrl", member.clientUrl().orElse(null))
-                    .put("learner", member.learner());
-        }
+        root.set("members", JsonMapper.shared().valueToTree(members));
         out.println(root.toPrettyString());
     }
 
-    private void printTable(List<Listed> members) {
+    private void printTable(List<StoreMember> members) {
         String row = "%-16s  %-16s  %-22s  %-28s  %s%n";
         out.printf(row, "NAME", "ID", "PEER", "CLIENTS", "PART");
-        for (Listed listed : members) {
-            Member member = listed.member();
+        for (StoreMember member : members) {
             out.printf(
                     row,
-                    member.id(),
-                    findId(listed).orElse("-"),
-                    member.address(),
+                    member.name(),
+                    member.id().orElse("-"),
+                    member.peer(),
                     member.clientUrl().orElse("-"),
                     role(member.learner()));
         }

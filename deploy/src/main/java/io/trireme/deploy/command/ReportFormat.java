@@ -29,4 +29,14 @@ final class ReportFormat {
                 JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(report));
         out.flush();
     }
+
+    /** Prints the report as JSON, or else the text. */
+    void print(PrintWriter out, Object report, String text) {
+        if (isJson()) {
+            print(out, report);
+        } else {
+            out.print(text);
+            out.flush();
+        }
+    }
 }

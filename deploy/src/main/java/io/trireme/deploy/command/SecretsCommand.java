@@ -78,6 +78,11 @@ public final class SecretsCommand implements Runnable {
                             description =
                                     "afterwards delete all history from the archive, which otherwise keeps the old values until it expires")
                     boolean purgeArchive,
+            @Option(
+                            names = "--dry-run",
+                            description = "print what would be done, and change nothing")
+                    boolean dryRun,
+            @Mixin Prompt prompt,
             @Mixin UnarchivedOption unarchived,
             @Mixin WaitOption wait,
             @Mixin ReportFormat output,
@@ -89,7 +94,25 @@ public final class SecretsCommand implements Runnable {
             if (before.reason().equals(SecretsStatus.VERSION_TOO_LOW)) {
                 throw new IOException(before.reason());
             }
-            String keyId = newKey || before.needsKey() ? distributeKey(reader, servers) : "";
+            boolean addsKey = newKey || before.needsKey();
+            if (addsKey) {
+                requireAllUp(servers);
+            }
+            progress(
+                    "Plan for %s: %sencrypt all Secrets with a new data key, and erase the old values%s."
+                            .formatted(
+                                    cluster.name(),
+                                    addsKey ? "add an encryption key on every server, " : "",
+                                    purgeArchive ? " and the archive's history" : ""));
+            if (dryRun) {
+                print(before, output);
+                progress("Nothing was changed (--dry-run).");
+                return 0;
+            }
+            if (purgeArchive) {
+                prompt.confirm(ArchivePurge.question(cluster));
+            }
+            String keyId = addsKey ? distributeKey(reader, servers) : "";
             long generation =
                     reader.call(
                                     responding(servers).getFirst(),
@@ -101,10 +124,13 @@ public final class SecretsCommand implements Runnable {
             progress("Rotation " + generation + " has begun.");
             SecretsStatus after = wait.until("rotation", "secrets", () -> requireRotated(reader));
             if (after.clusterVersion() >= ClusterVersion.ARCHIVE.value()) {
-                progress(
-                        purgeArchive
-                                ? ArchiveCommand.purgeAndWait(reader, wait)
-                                : "The archive keeps the old values until it expires; `trireme archive purge` deletes them.");
+                if (purgeArchive) {
+                    var _ = ArchivePurge.purgeAndWait(reader, wait, this::progress);
+                } else {
+                    progress(
+                            "The archive keeps the old values until it expires; `%s` deletes them."
+                                    .formatted(cluster.hint("backup purge")));
+                }
             }
             print(after, output);
             return 0;
@@ -120,6 +146,11 @@ public final class SecretsCommand implements Runnable {
             mixinStandardHelpOptions = true)
     int rotateRecoveryKey(@Mixin OperationOptions operation, @Mixin UnarchivedOption unarchived)
             throws IOException, InterruptedException {
+        if (cluster.isRemote()) {
+            progress(
+                    "warning: the API never returns a recovery key. Someone must copy the new recovery.key from a server's pki-dir; your present copy will not open later backups.");
+            return operation.run(cluster, RecoveryKeyRotation.KIND, unarchived.parameters());
+        }
         Path pkiDir = cluster.pkiDir();
         Optional<RecoveryKey> old = RecoveryKeys.findCurrent(pkiDir);
         int exitCode = operation.run(cluster, RecoveryKeyRotation.KIND, unarchived.parameters());
@@ -130,9 +161,7 @@ public final class SecretsCommand implements Runnable {
         return exitCode;
     }
 
-    /** A key that reaches only some servers stays unused. */
-    private String distributeKey(StatusReader reader, List<ServerStatus> servers)
-            throws IOException, InterruptedException {
+    private static void requireAllUp(List<ServerStatus> servers) throws IOException {
         for (ServerStatus server : servers) {
             if (server.raft().isEmpty()) {
                 throw new IOException(
@@ -140,6 +169,11 @@ public final class SecretsCommand implements Runnable {
                                 .formatted(server.name(), server.reason()));
             }
         }
+    }
+
+    /** A key that reaches only some servers stays unused. */
+    private String distributeKey(StatusReader reader, List<ServerStatus> servers)
+            throws IOException, InterruptedException {
         var key = EncryptionKey.generate();
         for (ServerStatus server : servers) {
             var _ = reader.call(server, "POST", SecretsRoutes.KEYS, key.base64());

@@ -1,7 +1,8 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.backup.BackupDirectory;
-import io.trireme.deploy.backup.RestorePoint;
+import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.backups.BackupInventory;
+import io.trireme.deploy.backups.BackupInventory.BackupFile;
 import io.trireme.deploy.config.BackupSettings;
 import io.trireme.deploy.config.ServerConfig;
 
@@ -12,51 +13,42 @@ import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 
-/** Lists the scheduled backups on this machine. */
+/** The released spelling of {@code backup list}, which lists only scheduled backups. */
 @Command(
         name = "backups",
-        description = "Lists the scheduled backups on this machine, the oldest first.",
+        description = "Deprecated: use `trireme backup list`.",
         mixinStandardHelpOptions = true)
 public final class StoreBackupsCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
     @Mixin private ClusterTarget cluster;
     @Mixin private ReportFormat output;
 
-    /**
-     * One backup in the report.
-     *
-     * @param secrets whether sealed secrets lie beside it
-     */
-    record Row(String file, String time, long sizeBytes, boolean secrets) {}
-
     @Override
-    public Integer call() throws IOException {
-        var servers = cluster.serversHere();
+    public Integer call() throws IOException, InterruptedException {
         // Servers may share a directory.
-        var rows = new TreeSet<>(Comparator.comparing(Row::time).thenComparing(Row::file));
-        for (ServerConfig server : servers) {
-            for (var backup : new BackupDirectory(server).all()) {
-                Path file = backup.file();
-                rows.add(
-                        new Row(
-                                file.toString(),
-                                backup.time().toString(),
-                                Files.size(file),
-                                Files.exists(RestorePoint.secretsFile(file))));
+        var rows =
+                new TreeSet<>(
+                        Comparator.comparing(BackupFile::time).thenComparing(BackupFile::file));
+        if (cluster.isRemote()) {
+            var listing = BackupListing.read(cluster, AdminClient.TIMEOUT);
+            listing.servers().values().forEach(own -> rows.addAll(own.backups()));
+            listing.warnings()
+                    .forEach(one -> spec.commandLine().getErr().println("warning: " + one));
+        } else {
+            for (ServerConfig server : cluster.serversHere()) {
+                rows.addAll(BackupInventory.files(server));
             }
         }
         PrintWriter out = spec.commandLine().getOut();
         if (output.isJson()) {
             output.print(out, Map.of("backups", rows));
-        } else if (rows.isEmpty()) {
-            BackupSettings settings = servers.getFirst().backups();
+        } else if (rows.isEmpty() && !cluster.isRemote()) {
+            BackupSettings settings = cluster.serversHere().getFirst().backups();
             out.println(
                     "There are no scheduled backups in "
                             + settings.directory()

@@ -12,10 +12,10 @@ import picocli.CommandLine.Spec;
             StoreEnvCommand.class,
             StoreMemberCommand.class,
             StoreMoveLeaderCommand.class,
-            StoreBackupCommand.class,
+            StoreRecoverCommand.class,
+            StoreCommand.BackupAlias.class,
             StoreBackupsCommand.class,
-            StoreRestoreCommand.class,
-            StoreRecoverCommand.class
+            StoreCommand.RestoreAlias.class
         },
         mixinStandardHelpOptions = true)
 public final class StoreCommand implements Runnable {
@@ -25,4 +25,10 @@ public final class StoreCommand implements Runnable {
     public void run() {
         spec.commandLine().usage(spec.commandLine().getOut());
     }
+
+    @Command(name = "backup", description = "Deprecated: use `trireme backup create`.")
+    static final class BackupAlias extends BackupCreateCommand {}
+
+    @Command(name = "restore", description = "Deprecated: use `trireme backup restore`.")
+    static final class RestoreAlias extends BackupRestoreCommand {}
 }

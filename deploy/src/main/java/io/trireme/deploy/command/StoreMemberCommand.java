@@ -4,9 +4,9 @@ import io.trireme.deploy.cluster.ClusterLayout;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
-import io.trireme.store.etcd.MemberCallException;
-import io.trireme.store.etcd.MembersClient;
-import io.trireme.store.etcd.MembersClient.Listed;
+import io.trireme.deploy.members.MemberRequest;
+import io.trireme.deploy.members.MemberRequest.Verb;
+import io.trireme.deploy.members.StoreMember;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,16 +16,12 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Lists and changes the members of a running cluster's store. */
 @Command(
@@ -37,8 +33,7 @@ import java.util.concurrent.TimeoutException;
         },
         mixinStandardHelpOptions = true)
 public final class StoreMemberCommand implements Runnable {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
-    private static final Duration COPY_LIMIT = Duration.ofHours(12);
+
     private static final long PROGRESS_SECONDS = 10;
 
     @Spec private CommandSpec spec;
@@ -53,8 +48,9 @@ public final class StoreMemberCommand implements Runnable {
             name = "list",
             description = "Lists the members; needs a quorum.",
             mixinStandardHelpOptions = true)
-    int list(@Mixin ReportFormat output, @Mixin TimeoutOption timeout) throws IOException {
-        try (var client = connect(timeout)) {
+    int list(@Mixin ReportFormat output, @Mixin TimeoutOption timeout)
+            throws IOException, InterruptedException {
+        try (var client = StoreMembers.open(cluster, timeout)) {
             report(output).list(client.list());
             return 0;
         }
@@ -80,77 +76,60 @@ public final class StoreMemberCommand implements Runnable {
             @Option(names = "--voter", description = "promote it as soon as it has caught up")
                     boolean voter,
             @Mixin ChangeOptions options)
-            throws IOException {
+            throws IOException, InterruptedException {
         String address = peer == null ? addressOf(name) : requireAddress(peer);
-        try (var client = connect(options.timeout)) {
-            List<Listed> before = client.list();
-            Optional<Listed> planned =
-                    check(
-                            client,
-                            options,
-                            dryRun -> dryRun.add(address, !voter, options.timeout.orElse(LIMIT)));
-            if (planned.isPresent()) {
-                requireName(planned.get(), name);
+        var change = new MemberRequest(voter ? Verb.ADD_VOTER : Verb.ADD_LEARNER, name, address);
+        try (var client = StoreMembers.open(cluster, options.timeout)) {
+            List<StoreMember> before = client.list();
+            List<StoreMember> planned = check(client, change, before, options);
+            String waiting = addedName(before, planned, name);
+            if (!waiting.equals(name)) {
+                throw new IOException(
+                        "the server at %s is %s, not %s; nothing was changed"
+                                .formatted(address, waiting, name));
             }
-            Listed added =
-                    options.dryRun
-                            ? planned.orElseGet(() -> MemberPreview.added(name, address, !voter))
-                            : add(client, address, !voter);
+            List<StoreMember> after = options.dryRun ? planned : copy(client, change);
+            String added = addedName(before, after, name);
             var report = report(options.output);
             report.say(
                     "%s at %s %s added to the cluster as a %s."
-                            .formatted(
-                                    added.member().id(),
-                                    address,
-                                    options.verb(),
-                                    MemberReport.role(!voter)));
-            List<Listed> after = new ArrayList<>(before);
-            after.add(added);
-            after.sort(Comparator.comparing(listed -> listed.member().id()));
+                            .formatted(added, address, options.verb(), MemberReport.role(!voter)));
             report.changed(before, after, options.dryRun);
-            if (!added.member().id().equals(name)) {
+            if (!added.equals(name)) {
                 throw new IOException(
                         "the server at %s is not %s; to undo this: store member remove %s"
-                                .formatted(address, name, added.member().id()));
+                                .formatted(address, name, added));
             }
             return 0;
         }
     }
 
-    private static void requireName(Listed waiting, String name) throws IOException {
-        if (!waiting.member().id().equals(name)) {
-            throw new IOException(
-                    "the server at %s is %s, not %s; nothing was changed"
-                            .formatted(waiting.member().address(), waiting.member().id(), name));
-        }
+    /** The etcd API adds whichever server waits at an address. */
+    private static String addedName(
+            List<StoreMember> before, List<StoreMember> after, String expected) {
+        var names = new ArrayList<>(after.stream().map(StoreMember::name).toList());
+        before.forEach(member -> names.remove(member.name()));
+        return names.isEmpty() || names.contains(expected) ? expected : names.getFirst();
     }
 
-    /** Says now and then that it goes on: a copy of much data takes minutes. */
-    private Listed add(MembersClient client, String address, boolean learner) throws IOException {
-        long begun = System.nanoTime();
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            Future<Listed> added = threads.submit(() -> client.add(address, learner, COPY_LIMIT));
-            while (true) {
-                try {
-                    return added.get(PROGRESS_SECONDS, TimeUnit.SECONDS);
-                } catch (TimeoutException _) {
-                    spec.commandLine()
-                            .getErr()
-                            .println(
-                                    "It is still receiving its copy of the data (%d s so far)."
-                                            .formatted(
-                                                    TimeUnit.NANOSECONDS.toSeconds(
-                                                            System.nanoTime() - begun)));
-                    spec.commandLine().getErr().flush();
-                }
-            }
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof MemberCallException failure
-                    ? MemberConnection.ofChange(failure)
-                    : new IOException(e.getCause().getMessage(), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted; check the result with store member list", e);
+    /** Reports that the addition continues, because a copy of much data takes minutes. */
+    private List<StoreMember> copy(StoreMembers client, MemberRequest change)
+            throws IOException, InterruptedException {
+        var seconds = new AtomicLong();
+        try (var timer =
+                Executors.newSingleThreadScheduledExecutor(
+                        Thread.ofVirtual().name("copy-progress").factory())) {
+            var _ =
+                    timer.scheduleAtFixedRate(
+                            () ->
+                                    note(
+                                            "It is still receiving its copy of the data (%d s so far)."
+                                                    .formatted(
+                                                            seconds.addAndGet(PROGRESS_SECONDS))),
+                            PROGRESS_SECONDS,
+                            PROGRESS_SECONDS,
+                            TimeUnit.SECONDS);
+            return client.apply(change);
         }
     }
 
@@ -161,19 +140,14 @@ public final class StoreMemberCommand implements Runnable {
     int promote(
             @Parameters(paramLabel = "NAME", description = "the server's name") String name,
             @Mixin ChangeOptions options)
-            throws IOException {
-        try (var client = connect(options.timeout)) {
-            List<Listed> members = client.list();
-            Listed learner = require(members, name);
-            if (!learner.member().learner()) {
+            throws IOException, InterruptedException {
+        try (var client = StoreMembers.open(cluster, options.timeout)) {
+            List<StoreMember> members = client.list();
+            if (!StoreMembers.require(members, name).learner()) {
                 throw new ConfigException(name + " is already a voting member");
             }
-            List<Listed> after =
-                    change(
-                            client,
-                            options,
-                            via -> via.promote(learner.number()),
-                            MemberPreview.promoted(members, learner));
+            List<StoreMember> after =
+                    change(client, new MemberRequest(Verb.PROMOTE, name, ""), members, options);
             var report = report(options.output);
             report.say("%s %s promoted to a voting member.".formatted(name, options.verb()));
             report.changed(members, after, options.dryRun);
@@ -197,21 +171,17 @@ public final class StoreMemberCommand implements Runnable {
                             description = "its new Raft peer address")
                     String peer,
             @Mixin ChangeOptions options)
-            throws IOException {
+            throws IOException, InterruptedException {
         String address = requireAddress(peer);
-        try (var client = connect(options.timeout)) {
-            List<Listed> members = client.list();
-            Listed member = require(members, name);
-            List<Listed> after =
-                    change(
-                            client,
-                            options,
-                            via -> via.update(member.number(), address),
-                            MemberPreview.moved(members, member, address));
+        try (var client = StoreMembers.open(cluster, options.timeout)) {
+            List<StoreMember> members = client.list();
+            StoreMember member = StoreMembers.require(members, name);
+            List<StoreMember> after =
+                    change(client, new MemberRequest(Verb.UPDATE, name, address), members, options);
             var report = report(options.output);
             report.say(
                     "The address of %s %s changed from %s to %s."
-                            .formatted(name, options.verb(), member.member().address(), address));
+                            .formatted(name, options.verb(), member.peer(), address));
             report.say(
                     "A member is cut off from the others until it is restarted at its new address.");
             report.changed(members, after, options.dryRun);
@@ -225,25 +195,26 @@ public final class StoreMemberCommand implements Runnable {
             mixinStandardHelpOptions = true)
     int remove(
             @Parameters(paramLabel = "NAME", description = "the server's name") String name,
+            @Mixin Prompt prompt,
             @Mixin ChangeOptions options)
             throws IOException, InterruptedException {
-        try (var client = connect(options.timeout)) {
-            List<Listed> members = client.list();
-            Listed member = require(members, name);
-            if (!member.member().learner() && MemberReport.voters(members) == 1) {
+        try (var client = StoreMembers.open(cluster, options.timeout)) {
+            List<StoreMember> members = client.list();
+            StoreMember member = StoreMembers.require(members, name);
+            if (!member.learner() && MemberReport.voters(members) == 1) {
                 throw new ConfigException("there is no other voting member");
             }
-            List<Listed> after =
-                    change(
-                            client,
-                            options,
-                            via -> via.remove(member.number()),
-                            MemberPreview.removed(members, member));
+            var change = new MemberRequest(Verb.REMOVE, name, "");
+            List<StoreMember> after = check(client, change, members, options);
+            if (!options.dryRun) {
+                prompt.confirm("Remove %s from %s permanently?".formatted(name, cluster.name()));
+                after = client.apply(change);
+            }
             var report = report(options.output);
             report.say(
                     "%s %s removed from the cluster permanently.".formatted(name, options.verb()));
             report.say(
-                    member.member().learner()
+                    member.learner()
                             ? "A removed learner is not notified: stop its server, unless `up` started it."
                             : "A removed member's server stops within seconds.");
             report.say("Its data directory cannot be reused.");
@@ -258,7 +229,7 @@ public final class StoreMemberCommand implements Runnable {
     /** By itself it would end only when it has missed its leader, and a learner never. */
     private void stopIfLocal(String name, MemberReport report)
             throws IOException, InterruptedException {
-        if (cluster.server().isEmpty()) {
+        if (!cluster.isRemote() && cluster.server().isEmpty()) {
             LocalCluster local = cluster.local();
             try (var _ = LocalCluster.lock(local.folder())) {
                 if (local.processes().hasServer(name)) {
@@ -268,50 +239,48 @@ public final class StoreMemberCommand implements Runnable {
         }
     }
 
-    private MembersClient connect(TimeoutOption timeout) throws IOException {
-        return MemberConnection.open(cluster.doors(), timeout.orElse(LIMIT));
-    }
-
     private MemberReport report(ReportFormat output) {
         return new MemberReport(spec.commandLine().getOut(), output.isJson());
     }
 
-    /**
-     * Checks a change and, unless this is a dry run, makes it.
-     *
-     * @param preview the result of a dry run that the server cannot check
-     */
-    private <T> T change(MembersClient client, ChangeOptions options, Change<T> change, T preview)
-            throws IOException {
-        Optional<T> planned = check(client, options, change);
-        try {
-            return options.dryRun ? planned.orElse(preview) : change.apply(client);
-        } catch (MemberCallException e) {
-            throw MemberConnection.ofChange(e);
-        }
+    private void note(String line) {
+        spec.commandLine().getErr().println(line);
+        spec.commandLine().getErr().flush();
     }
 
-    /** Has the server check a change. Empty if it is too old for that. */
-    private <T> Optional<T> check(MembersClient client, ChangeOptions options, Change<T> change)
-            throws IOException {
+    /** Checks a change and, unless this is a dry run, makes it. */
+    private List<StoreMember> change(
+            StoreMembers client,
+            MemberRequest change,
+            List<StoreMember> before,
+            ChangeOptions options)
+            throws IOException, InterruptedException {
+        List<StoreMember> planned = check(client, change, before, options);
+        return options.dryRun ? planned : client.apply(change);
+    }
+
+    /** Returns the members as they would be after a change. */
+    private List<StoreMember> check(
+            StoreMembers client,
+            MemberRequest change,
+            List<StoreMember> before,
+            ChangeOptions options)
+            throws IOException, InterruptedException {
+        note("Cluster: " + cluster.name());
         try {
-            return Optional.of(change.apply(client.dryRun()));
-        } catch (MemberCallException e) {
-            if (e.kind() != MemberCallException.Kind.UNSUPPORTED) {
-                throw new IOException(e.getMessage() + "; nothing was changed", e);
-            }
-            if (options.dryRun) {
-                var err = spec.commandLine().getErr();
-                err.println(
+            Optional<List<StoreMember>> planned = client.check(change);
+            if (planned.isEmpty() && options.dryRun) {
+                note(
                         "WARNING: the server is too old to check this change, and may still reject it.");
-                err.flush();
             }
-            return Optional.empty();
+            return planned.orElseGet(() -> change.preview(before));
+        } catch (IOException e) {
+            throw new IOException(e.getMessage() + "; nothing was changed", e);
         }
     }
 
     private String addressOf(String name) throws IOException {
-        if (cluster.server().isPresent()) {
+        if (cluster.isRemote() || cluster.server().isPresent()) {
             throw new ConfigException("specify the address with --peer");
         }
         return cluster.local().layout().servers().stream()
@@ -331,29 +300,6 @@ public final class StoreMemberCommand implements Runnable {
         return HostPort.parse(text)
                 .orElseThrow(() -> new ConfigException("\"" + text + "\" is not a valid address"))
                 .toString();
-    }
-
-    /**
-     * A member by its name.
-     *
-     * @throws ConfigException naming those that there are
-     */
-    static Listed require(List<Listed> members, String name) {
-        return members.stream()
-                .filter(listed -> listed.member().id().equals(name))
-                .findFirst()
-                .orElseThrow(
-                        () ->
-                                new ConfigException(
-                                        name
-                                                + " is not a member; the members are "
-                                                + members.stream()
-                                                        .map(listed -> listed.member().id())
-                                                        .toList()));
-    }
-
-    private interface Change<T> {
-        T apply(MembersClient client) throws IOException;
     }
 
     /** The options of every change. */

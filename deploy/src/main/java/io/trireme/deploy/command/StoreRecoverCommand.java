@@ -56,7 +56,7 @@ public final class StoreRecoverCommand implements Callable<Integer> {
     @Option(
             names = "--backup",
             paramLabel = "FILE",
-            description = "only write a backup to this new file, for store restore")
+            description = "only write a backup to this new file, for backup restore")
     private Path file;
 
     @Option(
@@ -78,7 +78,7 @@ public final class StoreRecoverCommand implements Callable<Integer> {
         if (file == null && restore.configuration().isPresent()) {
             throw new ConfigException(
                     "all servers of a cluster must be restored from the same file: save"
-                            + " it with --backup and without --config, and restore it on each with store restore"
+                            + " it with --backup and without --config, and restore it on each with backup restore"
                             + " --config");
         }
         if (file == null) {
@@ -227,7 +227,7 @@ public final class StoreRecoverCommand implements Callable<Integer> {
     The CAs, keys and settings are sealed in %s. Copy both files and %s to an empty machine, and run:
       trireme init --restore %s --recovery-key recovery.key
     For servers that were set up by hand, copy the three files to each, and run:
-      trireme store restore %3$s --recovery-key recovery.key --config NEW-SERVER.yaml
+      trireme backup restore %3$s --recovery-key recovery.key --config NEW-SERVER.yaml
                         To keep the surviving machine and its pods, run `trireme recover` on it instead.
     """,
                         secrets,

@@ -63,7 +63,7 @@ final class ArchivePurgeTest {
     @Test
     void archiveThatIsOffIsNotCalledPurged() {
         String said =
-                ArchiveCommand.describePurge(
+                ArchivePurge.describePurge(
                         new TreeMap<>(
                                 Map.of(
                                         "a",
@@ -82,7 +82,7 @@ final class ArchivePurgeTest {
     void archivesThatWereSetAsideAreNamed() {
         ArchiveStatus own = server("", PURGE, true, PURGE, "/backups/old", "s3://b/old");
 
-        String said = ArchiveCommand.describePurge(new TreeMap<>(Map.of("a", own)), PURGE);
+        String said = ArchivePurge.describePurge(new TreeMap<>(Map.of("a", own)), PURGE);
 
         assertTrue(
                 said.contains("until you delete them:\n  a: /backups/old\n  a: s3://b/old\n"),

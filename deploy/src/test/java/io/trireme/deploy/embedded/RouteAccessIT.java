@@ -260,8 +260,12 @@ final class RouteAccessIT {
             var allowed = new ArrayList<String>();
             for (var call : calls.entrySet()) {
                 int status = caller.call(call.getValue()).status();
+                // As in Kubernetes, a ComponentStatus that does not exist is an internal error.
+                boolean noComponent =
+                        status == 500
+                                && call.getValue().pathAndQuery().endsWith("/componentstatuses/x");
                 assertTrue(
-                        status != 401 && status < 500,
+                        status != 401 && (status < 500 || noComponent),
                         () -> status + " for " + call.getKey() + " " + route);
                 if (status != 403) {
                     allowed.add(call.getKey());

@@ -60,7 +60,7 @@ record ClusterDeletion(LocalCluster cluster) {
     }
 
     private List<Path> keepRecoveryKeys() throws IOException {
-        // `store backup` leaves this file.
+        // `backup create` leaves this file.
         boolean needed =
                 Files.exists(EncryptionKey.besideLocalCluster(cluster.pkiFolder()))
                         || cluster.layout().servers().stream()

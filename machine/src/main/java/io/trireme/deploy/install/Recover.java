@@ -185,7 +185,7 @@ public final class Recover {
                                         .orElse("")));
         if (old.backups().archive().offSite().isPresent()) {
             progress.accept(
-                    "If this server was down before the others, the off-site archive is newer: see `trireme archive list`.");
+                    "If this server was down before the others, the off-site archive is newer: see `trireme backup list`.");
         }
     }
 

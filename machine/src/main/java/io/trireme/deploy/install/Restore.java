@@ -37,7 +37,7 @@ public final class Restore {
             throw new ConfigException(
                     "the backup's server did not have "
                             + String.join(", ", missing)
-                            + ", which `init` needs; use `trireme store restore --config`");
+                            + ", which `init` needs; use `trireme backup restore --config`");
         }
         return new Restore(point, " --restore " + point.file());
     }

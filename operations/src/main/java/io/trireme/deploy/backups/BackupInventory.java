@@ -22,7 +22,10 @@ import java.util.Optional;
  * @param offSite the server's {@code archive-url}
  */
 public record BackupInventory(
-        List<BackupFile> backups, List<ArchiveSource.Stretch> stretches, Optional<String> offSite) {
+        String clusterId,
+        List<BackupFile> backups,
+        List<ArchiveSource.Stretch> stretches,
+        Optional<String> offSite) {
     /**
      * One scheduled backup.
      *
@@ -32,6 +35,7 @@ public record BackupInventory(
 
     public static BackupInventory read(ServerConfig server) throws IOException {
         return new BackupInventory(
+                server.clusterId(),
                 files(server),
                 ArchiveSource.stretches(new BackupDirectory(server)),
                 server.backups().archive().offSite().map(ArchiveUrl::toString));

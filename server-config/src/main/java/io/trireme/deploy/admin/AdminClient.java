@@ -114,6 +114,10 @@ public final class AdminClient implements ApiTransport {
                 .body();
     }
 
+    public static ApiCall emptyPost(String target) {
+        return new ApiCall("POST", target, new TreeMap<>(), new byte[0]);
+    }
+
     public static ApiCall jsonPost(String target, Object body) {
         var headers =
                 new TreeMap<>(

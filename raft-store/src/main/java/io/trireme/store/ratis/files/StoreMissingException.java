@@ -11,7 +11,7 @@ public final class StoreMissingException extends RuntimeException {
                 ("%s has no store%s, but cluster %s has run before, so starting would create a second one."
                                 + " If a disk is not mounted there, mount it and start again."
                                 + " If another server has the data, run `trireme recover` there unless it has a quorum, then `trireme leave --force` here, and join again."
-                                + " If all data is lost, restore a backup with `trireme init --restore` or `trireme store restore`."
+                                + " If all data is lost, restore a backup with `trireme init --restore` or `trireme backup restore`."
                                 + " To begin an empty cluster, set a new cluster-id")
                         .formatted(
                                 config.dataFolder(),

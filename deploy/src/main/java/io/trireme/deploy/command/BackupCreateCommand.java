@@ -1,7 +1,10 @@
 package io.trireme.deploy.command;
 
+import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.backup.BackupTransfer;
 import io.trireme.deploy.backup.NewFile;
 import io.trireme.deploy.backup.RestorePoint;
+import io.trireme.deploy.backups.BackupRoutes;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.deploy.pki.RecoveryKeys;
@@ -24,18 +27,19 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /** Saves the store of a running cluster to one file. */
 @Command(
-        name = "backup",
+        name = "create",
         description = {
             "Saves the store of a running cluster to a new file and verifies it.",
             "Secrets are in it as they are stored: encrypted, if encryption is on.",
             "The CAs and keys are sealed beside it in FILE.secrets."
         },
         mixinStandardHelpOptions = true)
-public final class StoreBackupCommand implements Callable<Integer> {
+class BackupCreateCommand implements Callable<Integer> {
     private static final Duration LOOK_LIMIT = Duration.ofSeconds(30);
     private static final Duration LIMIT = Duration.ofHours(1);
 
@@ -53,44 +57,81 @@ public final class StoreBackupCommand implements Callable<Integer> {
     private boolean dryRun;
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
         return report.of(this::run);
     }
 
-    private int run(ObjectNode result) throws IOException {
-        PrintWriter out = spec.commandLine().getOut();
+    private int run(ObjectNode result) throws IOException, InterruptedException {
         try (var made = NewFile.begin(file)) {
-            EtcdEndpoints doors = cluster.doors();
-            explain(
-                    doors.clusterId(),
-                    made.target(),
-                    doors.firstAnswer(
-                            (door, tls) ->
-                                    BackupDownload.look(door, tls, timeout.orElse(LOOK_LIMIT))));
             result.put("dryRun", dryRun).put("file", made.target().toString());
-            if (BackupText.ends(out, dryRun)) {
-                return 0;
+            Optional<EtcdEndpoints> etcd = EtcdEndpoints.find(cluster);
+            if (etcd.isPresent()) {
+                saveFromEtcd(etcd.get(), made, result);
+            } else {
+                saveFromApi(made, result);
             }
-            RestorePoint point = doors.firstAnswer((door, tls) -> fetch(door, tls, made));
-            out.println();
-            BackupText.print(out, made.keep().toString(), point);
-            BackupText.put(result, point);
-            seal(made.target());
-            keepLocalKeys(point);
             return 0;
         } catch (BackupFileException e) {
             throw new IOException("the received data is not a valid backup: " + e.getMessage(), e);
         }
     }
 
+    private void saveFromApi(NewFile made, ObjectNode result)
+            throws IOException, InterruptedException {
+        try (var secrets = NewFile.begin(RestorePoint.secretsFile(made.target()));
+                var client = cluster.client(timeout.orElse(LOOK_LIMIT))) {
+            explain(
+                    made.target(),
+                    AdminClient.read(
+                            client.send(AdminClient.emptyPost(BackupRoutes.PLAN)),
+                            BackupRoutes.Preview.class));
+            if (!BackupText.ends(spec.commandLine().getOut(), dryRun)) {
+                try (var response = client.open(AdminClient.emptyPost(BackupRoutes.DOWNLOAD))) {
+                    print(made.target(), BackupTransfer.receive(response, made, secrets), result);
+                }
+                printSealed(secrets.target());
+            }
+        }
+    }
+
+    /** The etcd API also serves while the Kubernetes API does not, and in older releases. */
+    private void saveFromEtcd(EtcdEndpoints etcd, NewFile made, ObjectNode result)
+            throws IOException {
+        BackupDownload.Source source =
+                etcd.firstAnswer(
+                        (address, tls) ->
+                                BackupDownload.look(address, tls, timeout.orElse(LOOK_LIMIT)));
+        explain(
+                made.target(),
+                new BackupRoutes.Preview(
+                        etcd.clusterId(),
+                        source.revision().value(),
+                        source.inUseBytes(),
+                        source.hasLeader()));
+        if (!BackupText.ends(spec.commandLine().getOut(), dryRun)) {
+            RestorePoint point = etcd.firstAnswer((address, tls) -> fetch(address, tls, made));
+            print(made.keep(), point, result);
+            seal(made.target());
+            keepLocalKeys(point);
+        }
+    }
+
+    private void print(Path backup, RestorePoint point, ObjectNode result) {
+        spec.commandLine().getOut().println();
+        BackupText.print(spec.commandLine().getOut(), backup.toString(), point);
+        BackupText.put(result, point);
+    }
+
+    private void printSealed(Path secrets) {
+        spec.commandLine()
+                .getErr()
+                .println("The CAs and keys are sealed with the recovery key in " + secrets + ".");
+    }
+
     /** The backup is valid without the secrets, so a failure is only a warning. */
     private void seal(Path backup) {
         try {
-            Path sealed = RestorePoint.seal(cluster.serversHere().getFirst(), backup);
-            spec.commandLine()
-                    .getErr()
-                    .println(
-                            "The CAs and keys are sealed with the recovery key in " + sealed + ".");
+            printSealed(RestorePoint.seal(cluster.serversHere().getFirst(), backup));
         } catch (IOException | ConfigException e) {
             spec.commandLine()
                     .getErr()
@@ -119,10 +160,10 @@ public final class StoreBackupCommand implements Callable<Integer> {
         }
     }
 
-    private void explain(String clusterId, Path target, BackupDownload.Source source) {
+    private void explain(Path target, BackupRoutes.Preview source) {
         PrintWriter out = spec.commandLine().getOut();
         out.printf("The backup saves the cluster's store to a new file, %s:%n", target);
-        BackupText.line(out, "cluster", clusterId);
+        BackupText.line(out, "cluster", source.clusterId());
         BackupText.line(
                 out, "revision", source.revision() + ", or the current one when the copy starts");
         BackupText.line(out, "content", "all keys, leases, users and roles, without their history");

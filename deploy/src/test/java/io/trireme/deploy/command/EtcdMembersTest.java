@@ -9,19 +9,18 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Set;
 
-final class MemberConnectionTest {
+final class EtcdMembersTest {
     @Test
     void oneTimeoutRulesOutTheAdviceToRecover() {
         String text =
-                MemberConnection.explain(
-                        Set.of(Kind.NO_LEADER, Kind.NOT_RUNNING, Kind.UNKNOWN), "");
+                EtcdMembers.explain(Set.of(Kind.NO_LEADER, Kind.NOT_RUNNING, Kind.UNKNOWN), "");
         assertTrue(text.startsWith("the state of the cluster is unknown"), text);
         assertFalse(text.contains("recover"), text);
     }
 
     @Test
     void recoveryIsMentionedWhenSurvivorsHaveNoLeader() {
-        String text = MemberConnection.explain(Set.of(Kind.NO_LEADER, Kind.NOT_RUNNING), "");
+        String text = EtcdMembers.explain(Set.of(Kind.NO_LEADER, Kind.NOT_RUNNING), "");
         assertTrue(text.contains("store recover"), text);
     }
 }

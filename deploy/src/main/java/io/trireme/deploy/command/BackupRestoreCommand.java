@@ -27,7 +27,7 @@ import java.util.concurrent.Callable;
             "The file is verified before anything is created. Nothing is started."
         },
         mixinStandardHelpOptions = true)
-public final class StoreRestoreCommand implements Callable<Integer> {
+class BackupRestoreCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
     @Mixin private RestoreOptions restore;
     @Mixin private JsonReport report;

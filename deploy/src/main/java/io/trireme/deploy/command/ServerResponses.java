@@ -1,0 +1,43 @@
+package io.trireme.deploy.command;
+
+import io.trireme.deploy.admin.AdminClient;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The results of one call for each server.
+ *
+ * @param failures a sentence for each server that has no result
+ */
+record ServerResponses<T>(SortedMap<String, T> results, List<String> failures) {
+    /** A call for one server. */
+    interface Call<T> {
+        T on(AdminClient server) throws IOException, InterruptedException;
+    }
+
+    /** Calls the servers in turn. A failure does not keep the others from being called. */
+    static <T> ServerResponses<T> collect(AdminClient client, Call<T> call)
+            throws IOException, InterruptedException {
+        var results = new TreeMap<String, T>();
+        var failures = new ArrayList<String>();
+        for (var server : client.servers()) {
+            try {
+                results.put(server.name(), call.on(client.on(server.name())));
+            } catch (IOException e) {
+                failures.add(server.name() + ": " + e.getMessage());
+            }
+        }
+        return new ServerResponses<>(results, failures);
+    }
+
+    ServerResponses<T> requireAny() throws IOException {
+        if (results.isEmpty()) {
+            throw new IOException(String.join("; ", failures));
+        }
+        return this;
+    }
+}
