@@ -2,12 +2,10 @@ package io.trireme.api.codec;
 
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.text.GoText;
-import io.trireme.api.text.TextFiles;
 
 import tools.jackson.databind.JsonNode;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -37,10 +35,7 @@ public record ConfigNode(JsonNode value, String path, boolean confidential) {
 
     /** Parses YAML or JSON that has no field twice. */
     public static JsonNode tree(byte[] file) {
-        Optional<String> stray = StrayBlanks.find(TextFiles.decode(file));
-        if (stray.isPresent()) {
-            throw new IllegalArgumentException(stray.get());
-        }
+
         try {
             var parsed = YamlTrees.parseFile(file);
             if (!parsed.duplicateFields().isEmpty()) {

@@ -4,6 +4,7 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.text.TextFiles;
 
 import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.events.AliasEvent;
@@ -81,10 +82,12 @@ public final class YamlTrees {
 
     /**
      * As {@link #parse}, for a configuration file: it may be UTF-16 without a byte order mark, and
-     * a second document that is not empty is an error.
+     * {@link StrayBlanks} and a second document that is not empty are errors.
      */
     public static ParsedTree parseFile(byte[] file) {
-        return read(TextFiles.decode(file), YamlTrees::onlyDocument);
+        String text = TextFiles.decode(file);
+        rejectStrayBlanks(text);
+        return read(text, YamlTrees::onlyDocument);
     }
 
     /**
@@ -95,10 +98,7 @@ public final class YamlTrees {
      * @throws ApiStatusException 400, with a message that begins with {@code line N: }
      */
     public static List<ObjectNode> parseAll(String text, ObjIntConsumer<ObjectNode> lines) {
-        Optional<String> stray = StrayBlanks.find(text);
-        if (stray.isPresent()) {
-            throw Json.malformed(stray.get());
-        }
+        rejectStrayBlanks(text);
         YamlTrees trees = new YamlTrees(YamlTabs.toSpaces(text));
         trees.mappings = lines;
         var documents = new ArrayList<ObjectNode>();
@@ -130,6 +130,30 @@ public final class YamlTrees {
             String reason = refused.getMessage().replaceFirst("^yaml: ", "");
             throw Json.malformed(
                     reason.startsWith("line ") ? reason : "line " + line + ": " + reason);
+        }
+    }
+
+    private static void rejectStrayBlanks(String text) {
+        Optional<String> stray = StrayBlanks.find(text);
+        if (stray.isPresent()) {
+            throw Json.malformed(stray.get());
+        }
+    }
+
+    /** The line of the first syntax error in any document, counted from 0. */
+    static Optional<Integer> findSyntaxErrorLine(String text) {
+        var trees = new YamlTrees(text);
+        try {
+            trees.firstDocument();
+            while (!trees.parser.checkEvent(Event.ID.StreamEnd)) {
+                trees.nextDocument();
+            }
+            return Optional.empty();
+        } catch (MarkedYAMLException e) {
+            return Optional.ofNullable(e.getProblemMark()).map(Mark::getLine);
+        } catch (YAMLException | ApiStatusException _) {
+            // These are not errors of syntax. Reading the file reports them.
+            return Optional.empty();
         }
     }
 

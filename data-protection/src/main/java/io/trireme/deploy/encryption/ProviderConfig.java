@@ -1,8 +1,10 @@
 package io.trireme.deploy.encryption;
 
 import io.trireme.api.codec.ConfigNode;
+import io.trireme.api.codec.StrayBlanks;
 import io.trireme.api.codec.YamlTrees;
 import io.trireme.api.status.ApiStatusException;
+import io.trireme.api.text.TextFiles;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.EncryptionSettings;
 import io.trireme.deploy.encryption.Provider.Algorithm;
@@ -54,7 +56,11 @@ record ProviderConfig(List<Rule> rules, List<Provider> providers) {
             throw new ConfigException(
                     e.status().message().endsWith(YamlTrees.SECOND_DOCUMENT)
                             ? source + ": " + YamlTrees.SECOND_DOCUMENT
-                            : source + " is not valid YAML");
+                            : source
+                                    + " is not valid YAML"
+                                    + StrayBlanks.find(TextFiles.decode(content))
+                                            .map(": "::concat)
+                                            .orElse(""));
         } catch (ConfigException | IllegalArgumentException e) {
             throw new ConfigException(source + ": " + e.getMessage());
         }

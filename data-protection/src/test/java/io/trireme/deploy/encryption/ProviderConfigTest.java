@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.store.Bytes;
@@ -138,5 +140,16 @@ final class ProviderConfigTest {
                         .getMessage();
         assertTrue(error.contains(message), error);
         assertFalse(error.contains("c2VjcmV0"), error);
+    }
+
+    @Test
+    void tabIsNamedWithoutQuotingItsLine() {
+        byte[] file = "keys:\n\tsecret: c2VjcmV0\n".getBytes(UTF_8);
+
+        var thrown = assertThrows(ConfigException.class, () -> ProviderConfig.parse(file, "f"));
+
+        assertEquals(
+                "f is not valid YAML: line 2: YAML does not take a tab as indentation; replace it with spaces",
+                thrown.getMessage());
     }
 }

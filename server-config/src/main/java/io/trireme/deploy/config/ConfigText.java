@@ -1,5 +1,6 @@
 package io.trireme.deploy.config;
 
+import io.trireme.api.codec.StrayBlanks;
 import io.trireme.api.text.TextFiles;
 
 import org.yaml.snakeyaml.DumperOptions.FlowStyle;
@@ -162,7 +163,8 @@ public record ConfigText(Path file, String text) {
             }
             return Optional.ofNullable(new Yaml().compose(new StringReader(spaced)));
         } catch (YAMLException e) {
-            throw new ConfigException(file + " is not YAML: " + e.getMessage(), e);
+            throw new ConfigException(
+                    file + " is not YAML: " + StrayBlanks.find(text).orElse(e.getMessage()), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.trireme.deploy.config;
 
+import io.trireme.api.codec.StrayBlanks;
 import io.trireme.api.codec.YamlTabs;
 import io.trireme.api.text.TextFiles;
 
@@ -154,14 +155,17 @@ public final class Settings {
             throw new ConfigException(
                     "cannot read the configuration " + file + ": " + e.getMessage());
         }
+        Optional<String> stray = StrayBlanks.find(text);
+        if (stray.isPresent()) {
+            throw new ConfigException(file + " is not YAML: " + stray.get());
+        }
         var options = new LoaderOptions();
         options.setAllowDuplicateKeys(false);
         Object root;
         try {
             root = new Yaml(new SafeConstructor(options)).load(YamlTabs.toSpaces(text));
         } catch (YAMLException e) {
-            throw new ConfigException(
-                    file + " is not YAML: " + noBreakSpaceHint(text) + e.getMessage());
+            throw new ConfigException(file + " is not YAML: " + e.getMessage());
         }
         var values = new LinkedHashMap<String, Object>();
         if (root == null) {
@@ -172,17 +176,6 @@ public final class Settings {
         }
         map.forEach((key, value) -> values.put(String.valueOf(key), value));
         return values;
-    }
-
-    /** A no-break space is invisible, and the parser reports a later line for it. */
-    private static String noBreakSpaceHint(String text) {
-        List<String> lines = text.lines().toList();
-        for (int i = 0; i < lines.size(); i++) {
-            if (lines.get(i).split("#", 2)[0].contains("\u00a0")) {
-                return "line " + (i + 1) + " has a no-break space, which is not a space in YAML\n";
-            }
-        }
-        return "";
     }
 
     /**

@@ -7,6 +7,7 @@ import io.trireme.api.GroupVersionKind;
 import io.trireme.api.codec.BodyFormat;
 import io.trireme.api.codec.Decoded;
 import io.trireme.api.codec.ObjectDecoder;
+import io.trireme.api.codec.StrayBlanks;
 import io.trireme.api.kinds.KindRules;
 import io.trireme.api.kinds.pod.PodRules;
 import io.trireme.api.names.Names;
@@ -22,14 +23,16 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A manifest as the pod that it describes on one node, with the API server's defaults and
  * validation.
  *
- * @param warnings about unknown and duplicate fields
+ * @param warnings about unknown and duplicate fields, and stray blanks
  */
 record StaticPodManifest(Pod pod, List<String> warnings) {
     private static final GroupVersionKind POD = new GroupVersionKind("", "v1", "Pod");
@@ -57,7 +60,20 @@ record StaticPodManifest(Pod pod, List<String> warnings) {
      * @throws IllegalArgumentException if the file holds no valid static pod
      */
     static StaticPodManifest parse(byte[] file, String nodeName) {
-        Decoded decoded = decode(file);
+        String text = TextFiles.decode(file);
+        // A stray blank alone is only a warning: rejecting the file would stop a pod that runs.
+        Optional<String> stray = StrayBlanks.find(text);
+        try {
+            var manifest = of(decode(text), nodeName);
+            return new StaticPodManifest(
+                    manifest.pod,
+                    Stream.concat(stray.stream(), manifest.warnings.stream()).toList());
+        } catch (IllegalArgumentException e) {
+            throw stray.map(cause -> new IllegalArgumentException(cause, e)).orElse(e);
+        }
+    }
+
+    private static StaticPodManifest of(Decoded decoded, String nodeName) {
         ObjectNode object = decoded.object();
         ObjectNode given = object.withObjectProperty("metadata");
         if (given.path("name").asString("").isEmpty()) {
@@ -103,8 +119,7 @@ record StaticPodManifest(Pod pod, List<String> warnings) {
         return new StaticPodManifest(ObjectCodec.fromTree(object, Pod.class), decoded.warnings());
     }
 
-    private static Decoded decode(byte[] file) {
-        String text = TextFiles.decode(file);
+    private static Decoded decode(String text) {
         try {
             return ObjectDecoder.decode(
                     text.getBytes(UTF_8),

@@ -104,4 +104,18 @@ final class ManifestDirectoryTest {
         assertEquals(List.of(), manifests.scan());
         assertEquals(List.of(), new ManifestDirectory(directory.resolve("missing"), "n1").scan());
     }
+
+    @Test
+    void strayBlankIsNamedAsTheCauseOrAsAWarning() {
+        var thrown =
+                assertThrows(
+                        IllegalArgumentException.class, () -> parse(WEB.replace("  ", "\t"), "n1"));
+        var usable =
+                StaticPodManifest.parse(
+                        (WEB + "\u00a0\u00a0hostNetwork: true\n").getBytes(UTF_8), "n1");
+
+        assertTrue(thrown.getMessage().startsWith("line 5: YAML does not take a tab"));
+        assertTrue(
+                usable.warnings().getFirst().startsWith("line 7: YAML does not take a no-break"));
+    }
 }
