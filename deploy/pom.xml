@@ -33,7 +33,6 @@
     <dependency><groupId>io.trireme</groupId><artifactId>data-protection</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>operations</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>machine</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <!-- What replays recordings of a real Kubernetes; here with controllers. -->
     <dependency><groupId>io.trireme</groupId><artifactId>apiserver</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>api-machinery</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId><scope>test</scope></dependency>
@@ -145,22 +144,4 @@
       </plugin>
     </plugins>
   </build>
-  <profiles>
-    <profile>
-      <!-- Every recorded scenario of the controllers, or some with -Dscenarios=job,deployment#3:
-           mvn -pl deploy -am -Pscenarios test -Dtest=ScenarioReplayTest -Dsurefire.failIfNoSpecifiedTests=false -->
-      <id>scenarios</id>
-      <properties><scenarios>all</scenarios></properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables><scenarios>${scenarios}</scenarios></systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

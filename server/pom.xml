@@ -22,4 +22,22 @@
     <dependency><groupId>io.trireme</groupId><artifactId>apiserver</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>api-machinery</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
+  <profiles>
+    <profile>
+      <!-- Every recorded scenario of the controllers, or some with -Dscenarios=job,deployment#3:
+           mvn -pl server -am -Pscenarios test -Dtest=ScenarioReplayTest -Dsurefire.failIfNoSpecifiedTests=false -->
+      <id>scenarios</id>
+      <properties><scenarios>all</scenarios></properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables><scenarios>${scenarios}</scenarios></systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
