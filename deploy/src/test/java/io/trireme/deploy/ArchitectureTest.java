@@ -1,59 +1,108 @@
 package io.trireme.deploy;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** The arrows of this module. */
-@AnalyzeClasses(packages = "io.trireme.deploy", importOptions = DoNotIncludeTests.class)
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The dependencies within and between the six modules that share {@code io.trireme.deploy}. */
+@AnalyzeClasses(packages = "io.trireme.deploy", importOptions = ArchitectureTest.MainCode.class)
 final class ArchitectureTest {
+    private static final List<String> MODULES =
+            List.of(
+                    "server-config",
+                    "data-protection",
+                    "operations",
+                    "server",
+                    "machine",
+                    "deploy");
+
+    /** Leaves out tests, including the fixtures that other modules supply as jars. */
+    static final class MainCode implements ImportOption {
+        @Override
+        public boolean includes(Location location) {
+            return !location.contains("/test-classes/") && !location.contains("-tests.jar");
+        }
+    }
+
     @ArchTest
     static final ArchRule packagesAreFreeOfCycles =
             slices().matching("io.trireme.(**)").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule layersUseOnlyThoseBelow =
-            layeredArchitecture()
-                    .consideringOnlyDependenciesInLayers()
-                    .ensureAllClassesAreContainedInArchitecture()
-                    .layer("entry points")
-                    .definedBy("io.trireme.deploy", "io.trireme.deploy.embedded")
-                    .layer("commands")
-                    .definedBy(packages("command|manual|training|balancer"))
-                    .layer("installer")
-                    .definedBy("io.trireme.deploy.install..", "io.trireme.deploy.host..")
-                    .layer("local clusters")
-                    .definedBy(packages("cluster|localnodes"))
-                    .layer("wiring")
-                    .definedBy("io.trireme.deploy.server..")
-                    .layer("features")
-                    .definedBy(
-                            packages(
-                                    "address|archive|backup|certificates|check|console|encryption"),
-                            packages("history|images|importing|join|logging|loop|loopback"),
-                            packages(
-                                    "addons|operations|recovery|restart|rotation|settings|timeline|upgrade"),
-                            packages(
-                                    "memory|monitoring|roles|scheduling|status|store|support|virtualip"))
-                    .layer("configuration")
-                    .definedBy(packages("config|pki"))
-                    .whereLayer("entry points")
-                    .mayNotBeAccessedByAnyLayer()
-                    .whereLayer("commands")
-                    .mayOnlyBeAccessedByLayers("entry points")
-                    .whereLayer("installer")
-                    .mayOnlyBeAccessedByLayers("entry points", "commands")
-                    .whereLayer("wiring")
-                    .mayOnlyAccessLayers("features", "configuration")
-                    .whereLayer("features")
-                    .mayOnlyAccessLayers("configuration")
-                    .whereLayer("configuration")
-                    .mayNotAccessAnyLayer();
+    static void modulesUseOnlyEarlierOnes(JavaClasses classes) throws IOException {
+        var modules =
+                layeredArchitecture()
+                        .consideringOnlyDependenciesInLayers()
+                        .ensureAllClassesAreContainedInArchitecture();
+        for (String module : MODULES) {
+            Set<String> own = packagesOf(module);
+            modules =
+                    modules.layer(module)
+                            .definedBy(
+                                    describe(
+                                            module,
+                                            (JavaClass type) ->
+                                                    own.contains(type.getPackageName())));
+        }
+        modules.whereLayer("server-config")
+                .mayNotAccessAnyLayer()
+                .whereLayer("data-protection")
+                .mayOnlyAccessLayers("server-config")
+                .whereLayer("server")
+                .mayOnlyBeAccessedByLayers("deploy")
+                .whereLayer("machine")
+                .mayOnlyBeAccessedByLayers("deploy")
+                .whereLayer("deploy")
+                .mayNotBeAccessedByAnyLayer()
+                .check(classes);
+    }
+
+    @Test
+    void noPackageIsInTwoModules() throws IOException {
+        var owners = new HashMap<String, String>();
+        for (String module : MODULES) {
+            for (String name : packagesOf(module)) {
+                assertNull(owners.put(name, module), name + " is also in " + module);
+            }
+        }
+    }
+
+    @ArchTest
+    static final ArchRule entryPointsAreOnTop =
+            noUse(
+                    "command|manual|training|balancer|logging|memory",
+                    "io.trireme.deploy",
+                    "io.trireme.deploy.embedded");
+
+    @ArchTest
+    static final ArchRule localClustersNeedNoInstaller =
+            noUse("cluster|localnodes|support", packages("install|host"));
+
+    @ArchTest
+    static final ArchRule configurationAndPkiAreAtTheBottom = useOnly("config|pki", "wait");
 
     @ArchTest
     static final ArchRule bouncyCastleStaysInPki =
@@ -88,5 +137,34 @@ final class ArchitectureTest {
 
     private static String packages(String alternatives) {
         return "io.trireme.deploy.[" + alternatives + "]..";
+    }
+
+    private static ArchRule noUse(String users, String... forbidden) {
+        return noClasses()
+                .that()
+                .resideInAPackage(packages(users))
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(forbidden);
+    }
+
+    /** Of the six modules' packages, the users may use only each other and the allowed ones. */
+    private static ArchRule useOnly(String users, String allowed) {
+        return noClasses()
+                .that()
+                .resideInAPackage(packages(users))
+                .should()
+                .dependOnClassesThat(
+                        resideInAPackage("io.trireme.deploy..")
+                                .and(resideOutsideOfPackage(packages(users + "|" + allowed))));
+    }
+
+    private static Set<String> packagesOf(String module) throws IOException {
+        Path sources = Path.of("..", module, "src/main/java");
+        try (var files = Files.walk(sources)) {
+            return files.filter(Files::isRegularFile)
+                    .map(file -> sources.relativize(file.getParent()).toString().replace('/', '.'))
+                    .collect(Collectors.toSet());
+        }
     }
 }
