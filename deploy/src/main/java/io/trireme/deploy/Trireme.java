@@ -41,6 +41,8 @@ import io.trireme.deploy.command.UpCommand;
 import io.trireme.deploy.command.UpgradeCommand;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.Values;
+import io.trireme.deploy.manual.HelpLayout;
+import io.trireme.deploy.manual.Overview;
 
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
@@ -53,6 +55,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Set;
 
 /** The command line. A wrong use or configuration ends with one sentence and a code of its own. */
 @Command(
@@ -99,11 +102,6 @@ import java.util.Arrays;
             TrainingLoadCommand.class,
             CommandLine.HelpCommand.class
         },
-        footer = {
-            "",
-            "In a checkout, `trireme test` runs the tests, `trireme build`",
-            "builds only, and `trireme package` writes a tarball and a .deb."
-        },
         mixinStandardHelpOptions = true,
         versionProvider = BuildVersion.class)
 public final class Trireme implements Runnable {
@@ -115,6 +113,11 @@ public final class Trireme implements Runnable {
     private Trireme() {}
 
     public static void main(String[] args) {
+        if (args.length == 0
+                || (args.length == 1 && Set.of("help", "--help", "-h").contains(args[0]))) {
+            System.out.print(Overview.text());
+            return;
+        }
         // Netty and the JDK's TLS put each key into a key store in memory. To encrypt it there
         // guards nothing, and with the usual 10,000 rounds it took a seventh of what a start
         // computes.
@@ -132,13 +135,19 @@ public final class Trireme implements Runnable {
     }
 
     static CommandLine commandLine() {
-        return reportingErrors(new CommandLine(new Trireme()));
+        return configured(new CommandLine(new Trireme()));
     }
 
     /** Builds only the named command, if it exists: building all initializes most of Trireme. */
     static CommandLine commandLineFor(String name) {
         return switch (name) {
             case "help" -> commandLine();
+            case "--version", "-V" ->
+                    configured(
+                            new CommandLine(
+                                    emptyRoot()
+                                            .mixinStandardHelpOptions(true)
+                                            .versionProvider(new BuildVersion())));
             // The agent runs without the servers' libraries, so it must not load the other
             // commands.
             case "agent" -> withOnly(AgentCommand.class);
@@ -152,11 +161,15 @@ public final class Trireme implements Runnable {
     }
 
     private static CommandLine withOnly(Class<?> command) {
-        return reportingErrors(
-                new CommandLine(CommandSpec.create().name("trireme")).addSubcommand(command));
+        return configured(new CommandLine(emptyRoot()).addSubcommand(command));
     }
 
-    private static CommandLine reportingErrors(CommandLine root) {
+    private static CommandSpec emptyRoot() {
+        return CommandSpec.create().name("trireme");
+    }
+
+    private static CommandLine configured(CommandLine root) {
+        HelpLayout.apply(root);
         return root.registerConverter(Path.class, Values::path)
                 .setParameterExceptionHandler((exception, _) -> wrongUse(exception))
                 .setExecutionExceptionHandler(

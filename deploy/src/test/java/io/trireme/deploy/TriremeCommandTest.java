@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.api.TriremeRelease;
 import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.manual.Overview;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +31,13 @@ final class TriremeCommandTest {
     @Test
     void withoutACommandTheCommandsAreShown() {
         assertEquals(0, command.run());
-        assertTrue(command.out.toString().contains("  status "), command.out::toString);
+        assertEquals(Overview.text(), command.out.toString());
+    }
+
+    @Test
+    void versionNamesTheRelease() {
+        assertEquals(0, command.run("--version"));
+        assertTrue(command.out.toString().startsWith("trireme " + TriremeRelease.VERSION));
     }
 
     @Test

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.deploy.manual.Overview;
+
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,7 +33,8 @@ final class TriremeScriptTest {
                         "build/programs.sh",
                         "build/train",
                         "build/tests.sh",
-                        "deploy/packaging/launch.sh")) {
+                        "deploy/packaging/launch.sh",
+                        "deploy/src/main/resources/io/trireme/deploy/manual/help.txt")) {
             Files.createDirectories(clone.resolve(script).getParent());
             Files.copy(Path.of("..", script), clone.resolve(script));
         }
@@ -55,7 +58,7 @@ final class TriremeScriptTest {
         for (String[] help : new String[][] {{}, {"help"}, {"--help"}, {"-h"}, {"up", "--help"}}) {
             var ended = run(help);
             assertEquals(0, ended.code(), ended::output);
-            assertTrue(ended.output().contains("  status   shows the leaders"), ended::output);
+            assertEquals(Overview.text(), ended.output());
         }
         assertFalse(Files.exists(clone.resolve("target")));
     }

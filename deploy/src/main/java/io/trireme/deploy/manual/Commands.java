@@ -8,16 +8,22 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The commands and options that help shows. */
-final class Commands {
+public final class Commands {
     private Commands() {}
 
     /** A command, followed by all commands below it. */
-    static Stream<CommandSpec> tree(CommandSpec command) {
+    public static Stream<CommandSpec> tree(CommandSpec command) {
         return Stream.concat(
                 Stream.of(command), children(command).stream().flatMap(Commands::tree));
     }
 
-    static List<CommandSpec> children(CommandSpec command) {
+    /** The commands of a group, each followed by all commands below it. */
+    public static Stream<CommandSpec> in(Overview.Group group, CommandSpec root) {
+        return group.commands().stream()
+                .flatMap(name -> tree(root.subcommands().get(name).getCommandSpec()));
+    }
+
+    public static List<CommandSpec> children(CommandSpec command) {
         return command.subcommands().values().stream()
                 .map(CommandLine::getCommandSpec)
                 .filter(child -> !child.usageMessage().hidden())
@@ -25,7 +31,7 @@ final class Commands {
                 .toList();
     }
 
-    static List<OptionSpec> options(CommandSpec command) {
+    public static List<OptionSpec> options(CommandSpec command) {
         return command.options().stream().filter(option -> !option.hidden()).toList();
     }
 

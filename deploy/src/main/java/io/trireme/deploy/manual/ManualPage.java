@@ -2,6 +2,8 @@ package io.trireme.deploy.manual;
 
 import picocli.CommandLine.Model.CommandSpec;
 
+import java.util.Locale;
+
 /** The page trireme(1), in roff. */
 public final class ManualPage {
     private static final String HEAD =
@@ -15,7 +17,6 @@ public final class ManualPage {
             .B trireme
             .I COMMAND
             .RI [ OPTION ...]
-            .SH COMMANDS
             """;
 
     private static final String TAIL =
@@ -43,7 +44,10 @@ public final class ManualPage {
 
     public static String of(CommandSpec root) {
         var page = new StringBuilder(HEAD);
-        Commands.tree(root).skip(1).forEach(command -> append(page, command));
+        for (var group : Overview.groups()) {
+            page.append(".SH ").append(group.task().toUpperCase(Locale.ROOT)).append('\n');
+            Commands.in(group, root).forEach(command -> append(page, command));
+        }
         return page.append(TAIL).toString();
     }
 
@@ -63,6 +67,9 @@ public final class ManualPage {
                 page.append(" \\fI").append(escaped(option.paramLabel()));
             }
             page.append("\\fR\n").append(line(option.description()));
+        }
+        if (Commands.children(command).isEmpty()) {
+            page.append(".PP\n.EX\n").append(escaped(Examples.of(command))).append("\n.EE\n");
         }
     }
 

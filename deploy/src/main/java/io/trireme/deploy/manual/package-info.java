@@ -1,2 +1,2 @@
-/** Pure functions from picocli's model of the commands to a manual page and zsh completion. */
+/** The help, the manual page and zsh completion, from picocli's model and two text resources. */
 package io.trireme.deploy.manual;
