@@ -12,7 +12,8 @@ import java.util.Set;
 /** The releases whose names and data are recorded. */
 enum Released {
     FIRST("0.1.0"),
-    SECOND("0.2.0");
+    SECOND("0.2.0"),
+    THIRD("0.3.0");
 
     private final String version;
 

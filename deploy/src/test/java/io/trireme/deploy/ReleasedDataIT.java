@@ -60,7 +60,12 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"FIRST,format-1.backup", "FIRST,format-2.backup", "SECOND,format-3.backup"})
+    @CsvSource({
+        "FIRST,format-1.backup",
+        "FIRST,format-2.backup",
+        "SECOND,format-3.backup",
+        "THIRD,format-3.backup"
+    })
     void backupIsRestoredWithEveryKey(Released release, String name) throws IOException {
         unpack(release);
         JsonNode keys = JSON.readTree(stored.resolve(name + ".keys")).get("kvs");
