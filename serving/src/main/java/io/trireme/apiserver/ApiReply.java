@@ -20,6 +20,11 @@ public sealed interface ApiReply {
         }
     }
 
+    /** A successful response with a JSON body. */
+    static Full json(byte[] body) {
+        return new Full(200, HttpHeaders.of("Content-Type", "application/json"), body);
+    }
+
     /** A response whose body is written as it is produced: long lists and watches. */
     record Streaming(int status, HttpHeaders headers, BodyWriter writer) implements ApiReply {
         public Streaming {

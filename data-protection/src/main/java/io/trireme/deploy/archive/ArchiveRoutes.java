@@ -5,7 +5,6 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
-import io.trireme.apiserver.HttpHeaders;
 
 import tools.jackson.databind.json.JsonMapper;
 
@@ -37,9 +36,6 @@ public record ArchiveRoutes(Archive archive) {
             throw new ApiStatusException(ApiStatus.badRequest("the body must be empty"));
         }
         Object document = purge ? Map.of("revision", archive.purge().value()) : archive.status();
-        return new ApiReply.Full(
-                200,
-                HttpHeaders.of("Content-Type", "application/json"),
-                JsonMapper.shared().writeValueAsBytes(document));
+        return ApiReply.json(JsonMapper.shared().writeValueAsBytes(document));
     }
 }

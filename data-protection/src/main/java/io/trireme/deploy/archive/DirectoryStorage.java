@@ -12,7 +12,6 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -95,9 +94,8 @@ record DirectoryStorage(Path directory) implements Storage {
             if (ArchiveFile.isClosedSegment(name) && findLaterSegment(name).isEmpty()) {
                 Files.writeString(directory.resolve(LAST_SEGMENT), name);
             }
-            Files.move(file.part(), directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+            Durable.replace(file.part(), directory.resolve(name));
         }
-        Durable.sync(directory);
     }
 
     /** Deletes what a killed uploader left. */

@@ -7,7 +7,6 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
-import io.trireme.apiserver.HttpHeaders;
 import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.EncryptionKey;
@@ -58,10 +57,7 @@ public record SecretsRoutes(Encryption encryption, KeyArchive archive) {
                         case KEYS -> Map.of("key", addKey(body));
                         default -> encryption.status(Consistency.LINEARIZABLE);
                     };
-            return new ApiReply.Full(
-                    200,
-                    HttpHeaders.of("Content-Type", "application/json"),
-                    JsonMapper.shared().writeValueAsBytes(document));
+            return ApiReply.json(JsonMapper.shared().writeValueAsBytes(document));
         } catch (RejectedException | ConfigException e) {
             throw new ApiStatusException(ApiStatus.bare(409, "Conflict", e.getMessage()));
         }

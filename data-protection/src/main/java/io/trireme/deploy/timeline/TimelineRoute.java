@@ -7,7 +7,6 @@ import io.trireme.api.timeline.Relation;
 import io.trireme.api.timeline.TimelineReport;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiReply;
-import io.trireme.apiserver.HttpHeaders;
 
 import java.util.Optional;
 
@@ -22,10 +21,7 @@ public record TimelineRoute(Timeline timeline) {
             if (!request.method().equals("GET")) {
                 throw new ApiStatusException(ApiStatus.methodNotAllowed());
             }
-            return new ApiReply.Full(
-                    200,
-                    HttpHeaders.of("Content-Type", "application/json"),
-                    report(request.query().text(TimelineReport.PARAMETER)).toJson());
+            return ApiReply.json(report(request.query().text(TimelineReport.PARAMETER)).toJson());
         };
     }
 

@@ -86,7 +86,7 @@ record ManagedHost(Platform platform, InstantSource clock) implements Host, Host
             attempt.report("");
         }
         restartServerProcess();
-        try (var wait = new HealthWait(platform, attempt, true)) {
+        try (var wait = new StartupCheck(platform, attempt, true)) {
             wait.awaitServer();
         }
     }
@@ -115,7 +115,7 @@ record ManagedHost(Platform platform, InstantSource clock) implements Host, Host
         if (!hasAgent()) {
             throw new TaskFailedException(name() + " has no agent that Trireme has set up");
         }
-        try (var wait = new HealthWait(platform, attempt, true)) {
+        try (var wait = new StartupCheck(platform, attempt, true)) {
             boolean requireReady = platform.hasKubelet() && !wait.isNodeNotReady();
             platform.restart(Service.AGENT);
             wait.awaitAgent(clock.instant(), requireReady);
@@ -147,7 +147,7 @@ record ManagedHost(Platform platform, InstantSource clock) implements Host, Host
             awaitShutdown(before);
         }
         Instant booted = platform.findBoot().orElseThrow().time();
-        try (var wait = new HealthWait(platform, attempt, false)) {
+        try (var wait = new StartupCheck(platform, attempt, false)) {
             if (serverConfig().isPresent()) {
                 wait.awaitServer();
             }

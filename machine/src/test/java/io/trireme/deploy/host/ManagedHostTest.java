@@ -117,10 +117,10 @@ final class ManagedHostTest implements Platform, TaskSource {
                         .put("lastHeartbeatTime", "2026-01-01T00:00:10Z");
         Instant reported = Instant.parse("2026-01-01T00:00:10.500Z");
 
-        assertTrue(HealthWait.findNodeProblem(ready, reported.plusSeconds(1), true).isPresent());
-        assertTrue(HealthWait.findNodeProblem(ready, reported, true).isEmpty());
+        assertTrue(StartupCheck.findNodeProblem(ready, reported.plusSeconds(1), true).isPresent());
+        assertTrue(StartupCheck.findNodeProblem(ready, reported, true).isEmpty());
         assertTrue(
-                HealthWait.findNodeProblem(ready.put("status", "False"), reported, true)
+                StartupCheck.findNodeProblem(ready.put("status", "False"), reported, true)
                         .isPresent());
     }
 

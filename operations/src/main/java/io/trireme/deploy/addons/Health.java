@@ -1,6 +1,7 @@
 package io.trireme.deploy.addons;
 
 import io.trireme.deploy.addons.AddonStatus.Phase;
+import io.trireme.deploy.status.Conditions;
 
 import tools.jackson.databind.JsonNode;
 
@@ -115,11 +116,7 @@ record Health(Phase phase, String message) {
 
     /** The message of a condition that has the given status. */
     static Optional<String> findCondition(JsonNode live, String type, String status) {
-        return live.at("/status/conditions")
-                .valueStream()
-                .filter(one -> one.path("type").asString("").equals(type))
-                .filter(one -> one.path("status").asString("").equals(status))
-                .map(one -> one.path("message").asString(type + " is " + status))
-                .findFirst();
+        return Conditions.find(live, type, status)
+                .map(one -> one.path("message").asString(type + " is " + status));
     }
 }

@@ -10,7 +10,6 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
-import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.upstream.AllowedDestinations;
@@ -95,10 +94,7 @@ public final class JoinRoutes {
             throw new ApiStatusException(ApiStatus.methodNotAllowed());
         }
         try {
-            return new ApiReply.Full(
-                    200,
-                    HttpHeaders.of("Content-Type", "application/json"),
-                    JoinApi.JSON.writeValueAsBytes(respond(request, user)));
+            return ApiReply.json(JoinApi.JSON.writeValueAsBytes(respond(request, user)));
         } catch (RejectedException | ConfigException | IOException e) {
             throw conflict(config.name() + ": " + e.getMessage());
         }

@@ -6,7 +6,6 @@ import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
-import io.trireme.apiserver.HttpHeaders;
 import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 
@@ -33,10 +32,7 @@ public final class JsonRoute {
     /** A rejection or a bad value becomes 409, and an {@link IOException} 503. */
     public static ApiReply reply(Handler handler) throws InterruptedException {
         try {
-            return new ApiReply.Full(
-                    200,
-                    HttpHeaders.of("Content-Type", "application/json"),
-                    JsonMapper.shared().writeValueAsBytes(handler.handle()));
+            return ApiReply.json(JsonMapper.shared().writeValueAsBytes(handler.handle()));
         } catch (RejectedException | ConfigException e) {
             throw new ApiStatusException(ApiStatus.bare(409, "Conflict", e.getMessage()));
         } catch (IOException e) {

@@ -2,6 +2,7 @@ package io.trireme.deploy.operations;
 
 import io.trireme.api.GroupResource;
 import io.trireme.apiserver.ObjectReader;
+import io.trireme.deploy.status.Conditions;
 import io.trireme.store.Members;
 import io.trireme.store.Members.Member;
 
@@ -40,7 +41,7 @@ public record ObservedCluster(Members members, ObjectReader objects, StopCheck s
     public Optional<Machine> findMachine(String name) {
         boolean server = members.all().stream().anyMatch(member -> member.id().equals(name));
         var node = objects.find(NODES, "", name).filter(one -> !isHollow(one));
-        boolean ready = server || node.filter(ObservedCluster::isReady).isPresent();
+        boolean ready = server || node.filter(Conditions::isReady).isPresent();
         return Optional.of(new Machine(name, server, node.isPresent(), ready))
                 .filter(machine -> machine.server() || machine.node());
     }
@@ -49,15 +50,6 @@ public record ObservedCluster(Members members, ObjectReader objects, StopCheck s
         return node.at("/status/nodeInfo/containerRuntimeVersion")
                 .asString("")
                 .startsWith("hollow://");
-    }
-
-    private static boolean isReady(JsonNode node) {
-        return node.at("/status/conditions")
-                .valueStream()
-                .anyMatch(
-                        condition ->
-                                condition.path("type").asString("").equals("Ready")
-                                        && condition.path("status").asString("").equals("True"));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.trireme.deploy.operations;
 
+import io.trireme.deploy.loop.RetryLoop;
 import io.trireme.deploy.operations.TaskSource.Claim;
 import io.trireme.deploy.operations.TaskSource.Report;
 import io.trireme.deploy.operations.TaskSource.Result;
@@ -9,7 +10,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -70,10 +70,7 @@ public record TaskRunner(
                     .addKeyValue("action", name)
                     .setCause(e)
                     .log("task was interrupted; retrying");
-            String reason =
-                    e instanceof FileSystemException || e.getMessage() == null
-                            ? e.toString()
-                            : e.getMessage();
+            String reason = RetryLoop.reason(e);
             return new Report(claim.operation(), claim.serial(), Result.RUNNING, reason);
         }
     }

@@ -4,6 +4,7 @@ import io.trireme.api.GroupResource;
 import io.trireme.api.pem.ClusterTrust;
 import io.trireme.api.pod.Timestamps;
 import io.trireme.apiserver.ObjectReader;
+import io.trireme.deploy.status.Conditions;
 
 import tools.jackson.databind.JsonNode;
 
@@ -36,16 +37,7 @@ record Followers(ObjectReader objects) {
                         node ->
                                 new NodeState(
                                         node.at("/metadata/name").asString(""),
-                                        node.at("/status/conditions")
-                                                .valueStream()
-                                                .anyMatch(
-                                                        one ->
-                                                                one.path("type")
-                                                                                .asString("")
-                                                                                .equals("Ready")
-                                                                        && one.path("status")
-                                                                                .asString("")
-                                                                                .equals("True")),
+                                        Conditions.isReady(node),
                                         node.at("/status/nodeInfo/kubeletVersion")
                                                 .asString("")
                                                 .endsWith(AGENT_VERSION),

@@ -8,7 +8,6 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
-import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.Readiness;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
@@ -98,10 +97,7 @@ public final class StatusRoutes implements ApiHandler {
     }
 
     private static ApiReply reply(ObjectNode document) {
-        return new ApiReply.Full(
-                200,
-                HttpHeaders.of("Content-Type", "application/json"),
-                JSON.writeValueAsBytes(document));
+        return ApiReply.json(JSON.writeValueAsBytes(document));
     }
 
     private ObjectNode status() {

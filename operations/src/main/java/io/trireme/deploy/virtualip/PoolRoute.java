@@ -5,7 +5,6 @@ import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiReply;
-import io.trireme.apiserver.HttpHeaders;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.node.loadbalancer.AnnouncedPool;
 
@@ -24,8 +23,7 @@ public record PoolRoute(ServerConfig config) {
             if (!request.method().equals("GET")) {
                 throw new ApiStatusException(ApiStatus.methodNotAllowed());
             }
-            return new ApiReply.Full(
-                    200, HttpHeaders.of("Content-Type", "application/json"), pool().toJson());
+            return ApiReply.json(pool().toJson());
         };
     }
 

@@ -10,10 +10,10 @@ import io.trireme.api.text.Sha256;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
-import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.authorization.NodeIdentity;
+import io.trireme.deploy.status.Conditions;
 import io.trireme.node.kubelet.image.ImageReference;
 import io.trireme.node.kubelet.image.ImageSources;
 
@@ -71,10 +71,7 @@ public final class ImageSourcesRoute {
                     ApiStatus.tooManyRequests("too many nodes are asking for images"));
         }
         try {
-            return new ApiReply.Full(
-                    200,
-                    HttpHeaders.of("Content-Type", "application/json"),
-                    decide(caller, query).toJson());
+            return ApiReply.json(decide(caller, query).toJson());
         } finally {
             turns.release();
         }
@@ -113,7 +110,7 @@ public final class ImageSourcesRoute {
                         // Each node gets another order, which spreads the load.
                         .sorted(Comparator.comparing(sender -> Sha256.hex(node + " " + sender)))
                         .flatMap(sender -> objects.find(NODES, "", sender).stream())
-                        .filter(ImageSourcesRoute::isReady)
+                        .filter(Conditions::isReady)
                         .flatMap(sender -> findPeer(sender).stream())
                         .limit(PEERS_MAX)
                         .toList();
@@ -121,15 +118,6 @@ public final class ImageSourcesRoute {
             throw denied("none of the nodes that have run it is ready");
         }
         return peers;
-    }
-
-    private static boolean isReady(JsonNode node) {
-        return node.at("/status/conditions")
-                .valueStream()
-                .anyMatch(
-                        condition ->
-                                text(condition.path("type")).equals("Ready")
-                                        && text(condition.path("status")).equals("True"));
     }
 
     private static Optional<ImageSources.Peer> findPeer(JsonNode node) {

@@ -70,8 +70,7 @@ public record MonitoringRoutes(
                             nodes(request.headers().first("Host").orElse(advertise.toString()));
                     default -> throw new ApiStatusException(ApiStatus.unknownResource());
                 };
-        return new ApiReply.Full(
-                200, HttpHeaders.of("Content-Type", "application/json"), Json.write(targets));
+        return ApiReply.json(Json.write(targets));
     }
 
     /** All members, so that a server that is down stays a target. */

@@ -10,7 +10,6 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
-import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
@@ -109,10 +108,7 @@ public final class ExplainRoute implements ApiHandler {
                 nodePath.matches()
                         ? explainNode(user, nodePath.group(1))
                         : explainPod(limit(request), user, path.group(1), path.group(2));
-        return new ApiReply.Full(
-                200,
-                HttpHeaders.of("Content-Type", "application/json"),
-                JSON.writeValueAsBytes(explanation));
+        return ApiReply.json(JSON.writeValueAsBytes(explanation));
     }
 
     private Explanation explainPod(int limit, User user, String namespace, String name)

@@ -5,6 +5,7 @@ import io.trireme.deploy.install.Service;
 import io.trireme.deploy.operations.Attempt;
 import io.trireme.deploy.operations.TaskFailedException;
 import io.trireme.deploy.status.ClusterStatus;
+import io.trireme.deploy.status.Conditions;
 import io.trireme.deploy.status.ServerStatus;
 import io.trireme.deploy.status.StatusReader;
 import io.trireme.deploy.wait.Wait;
@@ -23,11 +24,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
- * The wait for a process that has just started. No passing error ends it, since the task would then
- * be repeated and restart the process again.
+ * The health check of a process that has just started. No passing error ends its wait, since the
+ * task would then be repeated and restart the process again.
  */
-final class HealthWait implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(HealthWait.class);
+final class StartupCheck implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(StartupCheck.class);
     private static final Duration POLL = Duration.ofMillis(400);
     private static final Duration REPORT_PERIOD = Duration.ofSeconds(5);
 
@@ -44,7 +45,7 @@ final class HealthWait implements AutoCloseable {
     /**
      * @param failsOnExit false after a boot, when a service may fail until the network is up
      */
-    HealthWait(Platform platform, Attempt attempt, boolean failsOnExit) {
+    StartupCheck(Platform platform, Attempt attempt, boolean failsOnExit) {
         this.platform = platform;
         this.attempt = attempt;
         this.failsOnExit = failsOnExit;
@@ -103,11 +104,7 @@ final class HealthWait implements AutoCloseable {
 
     private JsonNode readReady() throws IOException, InterruptedException {
         JsonNode node = api.get("/api/v1/nodes/" + platform.name(), JsonNode.class);
-        return node.at("/status/conditions")
-                .valueStream()
-                .filter(condition -> condition.path("type").asString("").equals("Ready"))
-                .findAny()
-                .orElse(MissingNode.getInstance());
+        return Conditions.find(node, "Ready").orElse(MissingNode.getInstance());
     }
 
     /** Waits until the check finds no problem. */
