@@ -26,6 +26,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import tools.jackson.databind.json.JsonMapper;
+
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -165,8 +167,16 @@ final class ConfigIT {
         };
         assertEquals(401, callWithToken(names.getFirst()));
 
-        String printed = run(0, set);
+        var command = new CommandRun();
+        var options = Stream.of("--dir=" + directory, "--wait=10m", "-o=json");
+        command.assertSaid(0, "[1/", Stream.concat(Stream.of(set), options).toArray(String[]::new));
 
+        String printed = command.out + "" + command.err;
+        var report = JsonMapper.shared().readTree(command.out.toString());
+        assertEquals("FINISHED", report.at("/operation/progress/phase").asString());
+        assertHas(directory.toString(), report.path("cluster").asString());
+        assertHas("Cluster: " + report.path("cluster").asString(), printed);
+        assertHas("not both", run(2, "restart", "--wait=5", "--no-wait"));
         assertHas("without a restart", printed);
         // This request carries the token while the policy that records bodies is in force.
         assertHas("Nothing to do", run(0, set));
