@@ -85,7 +85,7 @@ final class CaRotationIT {
                                             read(certificate).getFirst(),
                                             read(cluster.admin().ca()).subList(0, 1)));
 
-            Result finish = rotate(cluster, "--finish", "--allow-downtime").requireSuccess();
+            Result finish = finishWithOnlyAKubeconfig(cluster, token);
 
             assertPrints("certificate of kubernetes-admin", finish);
             assertFalse(finish.out().contains("hollow-1"), finish::describe);
@@ -116,6 +116,43 @@ final class CaRotationIT {
                                             && read(certificate.resolveSibling("ca.crt"))
                                                     .equals(read(cluster.admin().ca())));
         }
+    }
+
+    /** The command does not revoke the credentials with which it runs. */
+    private Result finishWithOnlyAKubeconfig(RunningCluster cluster, String oldToken)
+            throws Exception {
+        Path old = directory.resolve("old");
+        Path renewed = directory.resolve("renewed");
+        Path account =
+                Files.writeString(
+                        directory.resolve("account"),
+                        Files.readString(old)
+                                .replaceFirst(
+                                        "client-certificate-data:.*\\s+client-key-data:.*",
+                                        "token: " + oldToken));
+        cluster.kubectl()
+                .run(
+                        "create",
+                        "clusterrolebinding",
+                        "account",
+                        "--clusterrole=cluster-admin",
+                        "--serviceaccount=default:default")
+                .requireSuccess();
+        String finish = "rotate-ca --finish --yes --allow-downtime";
+
+        assertPrints("revokes your kubeconfig's certificate", certificates(old, finish));
+        assertPrints("revokes your service account token", certificates(account, finish));
+        assertPrints("lacks the current CA", certificates(old, "rotate-ca --yes"));
+        certificates(old, "renew-kubeconfig " + renewed).requireSuccess();
+        Result result = certificates(renewed, finish).requireSuccess();
+
+        Kubectl.of(renewed, directory).run("get", "nodes").requireSuccess();
+        return result;
+    }
+
+    private static Result certificates(Path kubeconfig, String line) throws Exception {
+        return TriremeScript.require()
+                .run(("certificates " + line + " --kubeconfig=" + kubeconfig).split(" "));
     }
 
     /** Without its parts, an agent needs no privileges and still keeps its certificate. */

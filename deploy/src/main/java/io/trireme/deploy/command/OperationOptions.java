@@ -40,6 +40,10 @@ final class OperationOptions {
         return !options.dryRun && !options.noWait;
     }
 
+    boolean isDryRun() {
+        return options.dryRun;
+    }
+
     ProgressDisplay display() {
         return watch.display();
     }

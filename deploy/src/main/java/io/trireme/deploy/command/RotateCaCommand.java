@@ -1,6 +1,7 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.rotation.RotationPlans;
 import io.trireme.deploy.rotation.RotationReport;
 
@@ -10,6 +11,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
 import java.io.IOException;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 
@@ -36,13 +38,19 @@ final class RotateCaCommand implements Callable<Integer> {
     @Option(
             names = "--force",
             description =
-                    "finish although Ready nodes would be locked out, or rotate again before the finish")
+                    "go on although Ready nodes or your own kubeconfig would be locked out, or rotate again before the finish")
     private boolean force;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         ClusterTarget cluster = parent.cluster();
         ProgressDisplay display = operation.display();
+        Optional<String> lockout = Retry.call(() -> RotationLockout.find(cluster, finish));
+        if (lockout.isPresent() && !force && !operation.isDryRun()) {
+            throw new RejectedException(
+                    lockout.get() + ". Nothing was changed; --force skips this check");
+        }
+        lockout.ifPresent(reason -> display.progress("warning: " + reason));
         var parameters = new TreeMap<>(unarchived.parameters());
         if (force) {
             parameters.put(RotationPlans.FORCE, "true");
@@ -57,6 +65,12 @@ final class RotateCaCommand implements Callable<Integer> {
             report(cluster).nodeLines().forEach(display::result);
             // Otherwise the servers could miss what the operator does next with an old certificate.
             Thread.sleep(RotationReport.RECORDING_DELAY);
+            if (cluster.isRemote()) {
+                display.result(
+                        "Your own kubeconfig was not changed; "
+                                + RotationLockout.remedy(cluster)
+                                + ".");
+            }
             display.result(
                     "Give users new kubeconfigs. Restart the DaemonSets of CNI plugins, and pods that read their token only once. Then run `%s`."
                             .formatted(cluster.hint("certificates rotate-ca --finish")));

@@ -1,5 +1,9 @@
 package io.trireme.deploy.command;
 
+import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.admin.RejectedException;
+import io.trireme.deploy.backup.NewFile;
+import io.trireme.deploy.backups.BackupRoutes;
 import io.trireme.deploy.encryption.SecretsRoutes;
 import io.trireme.deploy.encryption.SecretsStatus;
 import io.trireme.deploy.encryption.SecretsStatus.Progress;
@@ -15,16 +19,20 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Encryption at rest. The servers do the work, so the command can be stopped at any time. */
 @Command(
@@ -147,9 +155,14 @@ public final class SecretsCommand implements Runnable {
     int rotateRecoveryKey(@Mixin OperationOptions operation, @Mixin UnarchivedOption unarchived)
             throws IOException, InterruptedException {
         if (cluster.isRemote()) {
-            progress(
-                    "warning: the API never returns a recovery key. Someone must copy the new recovery.key from a server's pki-dir; your present copy will not open later backups.");
-            return operation.run(cluster, RecoveryKeyRotation.KIND, unarchived.parameters());
+            try {
+                return operation.run(cluster, RecoveryKeyRotation.KIND, unarchived.parameters());
+            } finally {
+                // Also after a failure, because some servers may have the new key.
+                progress(
+                        "Once the key is replaced, your copy opens only earlier backups. Keep it, and run `%s`."
+                                .formatted(cluster.hint("secrets save-recovery-key NEW_FILE")));
+            }
         }
         Path pkiDir = cluster.pkiDir();
         Optional<RecoveryKey> old = RecoveryKeys.findCurrent(pkiDir);
@@ -159,6 +172,47 @@ public final class SecretsCommand implements Runnable {
             SecretsText.printRecoveryKeys(spec.commandLine().getOut(), pkiDir, cluster::hint);
         }
         return exitCode;
+    }
+
+    @Command(
+            name = "save-recovery-key",
+            description = {
+                "Saves the cluster's current recovery key to a new file.",
+                "Keep it apart from the backups: together they hold all keys and Secrets."
+            },
+            mixinStandardHelpOptions = true)
+    int saveRecoveryKey(
+            @Parameters(paramLabel = "FILE", description = "the file to create; it must not exist")
+                    Path file,
+            @Mixin ProgressDisplay display)
+            throws IOException, InterruptedException {
+        try (var made = NewFile.begin(file);
+                var client = cluster.client()) {
+            var responses =
+                    ServerResponses.collect(
+                                    client,
+                                    server ->
+                                            AdminClient.read(
+                                                    server.send(
+                                                            AdminClient.emptyPost(
+                                                                    BackupRoutes.RECOVERY_KEY)),
+                                                    BackupRoutes.KeyFile.class))
+                            .requireAny();
+            var keys = responses.results().values().stream().distinct().toList();
+            if (keys.size() > 1) {
+                throw new RejectedException(
+                        "the servers have different recovery keys; wait until a running rotation has ended, or run `%s`"
+                                .formatted(cluster.hint("secrets rotate-recovery-key")));
+            }
+            responses.failures().forEach(failure -> display.progress("warning: " + failure));
+            made.write(out -> out.write(keys.getFirst().text().getBytes(StandardCharsets.UTF_8)));
+            String id = RecoveryKey.read(made.part()).id();
+            display.result(
+                    "Saved the recovery key %s of %s to %s."
+                            .formatted(id, cluster.name(), made.keep()));
+            display.report(new TreeMap<>(Map.of("file", made.target().toString(), "key", id)));
+            return 0;
+        }
     }
 
     private static void requireAllUp(List<ServerStatus> servers) throws IOException {

@@ -75,7 +75,7 @@ public final class StoreMemberCommand implements Runnable {
                     String peer,
             @Option(names = "--voter", description = "promote it as soon as it has caught up")
                     boolean voter,
-            @Mixin ChangeOptions options)
+            @Mixin MemberOptions options)
             throws IOException, InterruptedException {
         String address = peer == null ? addressOf(name) : requireAddress(peer);
         var change = new MemberRequest(voter ? Verb.ADD_VOTER : Verb.ADD_LEARNER, name, address);
@@ -139,7 +139,7 @@ public final class StoreMemberCommand implements Runnable {
             mixinStandardHelpOptions = true)
     int promote(
             @Parameters(paramLabel = "NAME", description = "the server's name") String name,
-            @Mixin ChangeOptions options)
+            @Mixin MemberOptions options)
             throws IOException, InterruptedException {
         try (var client = StoreMembers.open(cluster, options.timeout)) {
             List<StoreMember> members = client.list();
@@ -170,7 +170,7 @@ public final class StoreMemberCommand implements Runnable {
                             required = true,
                             description = "its new Raft peer address")
                     String peer,
-            @Mixin ChangeOptions options)
+            @Mixin MemberOptions options)
             throws IOException, InterruptedException {
         String address = requireAddress(peer);
         try (var client = StoreMembers.open(cluster, options.timeout)) {
@@ -196,7 +196,7 @@ public final class StoreMemberCommand implements Runnable {
     int remove(
             @Parameters(paramLabel = "NAME", description = "the server's name") String name,
             @Mixin Prompt prompt,
-            @Mixin ChangeOptions options)
+            @Mixin MemberOptions options)
             throws IOException, InterruptedException {
         try (var client = StoreMembers.open(cluster, options.timeout)) {
             List<StoreMember> members = client.list();
@@ -253,7 +253,7 @@ public final class StoreMemberCommand implements Runnable {
             StoreMembers client,
             MemberRequest change,
             List<StoreMember> before,
-            ChangeOptions options)
+            MemberOptions options)
             throws IOException, InterruptedException {
         List<StoreMember> planned = check(client, change, before, options);
         return options.dryRun ? planned : client.apply(change);
@@ -264,7 +264,7 @@ public final class StoreMemberCommand implements Runnable {
             StoreMembers client,
             MemberRequest change,
             List<StoreMember> before,
-            ChangeOptions options)
+            MemberOptions options)
             throws IOException, InterruptedException {
         note("Cluster: " + cluster.name());
         try {
@@ -303,7 +303,7 @@ public final class StoreMemberCommand implements Runnable {
     }
 
     /** The options of every change. */
-    static final class ChangeOptions {
+    static final class MemberOptions {
         @Option(names = "--dry-run", description = "print what would be done, and exit")
         private boolean dryRun;
 

@@ -45,6 +45,9 @@ sealed interface StoreMembers extends AutoCloseable permits EtcdMembers, ApiMemb
 
     Leadership leadership() throws IOException, InterruptedException;
 
+    /** Fails if {@link #moveLeader} would have no address for this leader. */
+    default void requireAddressOf(String leader) {}
+
     void moveLeader(String leader, String successor) throws IOException, InterruptedException;
 
     @Override

@@ -5,14 +5,19 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
+import io.trireme.apiserver.User;
 import io.trireme.deploy.admin.JsonStream;
 import io.trireme.deploy.backup.BackupTransfer;
 import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.backup.ScheduledBackups;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.operations.JsonRoute;
+import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.store.Store;
 import io.trireme.store.StoreStatus;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.time.Instant;
@@ -35,6 +40,21 @@ public record BackupRoutes(ServerConfig config, Store store, ScheduledBackups sc
     public static final String DOWNLOAD = BACKUPS + "/download";
 
     /**
+     * POST returns the {@link KeyFile}. An administrator could also obtain it by joining a server.
+     */
+    public static final String RECOVERY_KEY = BACKUPS + "/recovery-key";
+
+    private static final Logger log = LoggerFactory.getLogger(BackupRoutes.class);
+
+    /** The content of {@code recovery.key}. */
+    public record KeyFile(String text) {
+        @Override
+        public String toString() {
+            return RecoveryKey.FILE_NAME;
+        }
+    }
+
+    /**
      * The state of the scheduled backups.
      *
      * @param failing whether the last attempt failed
@@ -52,12 +72,12 @@ public record BackupRoutes(ServerConfig config, Store store, ScheduledBackups sc
     public ApiHandler before(ApiHandler others) {
         return (request, info, user) ->
                 switch (request.path()) {
-                    case BACKUPS, SCHEDULE, PLAN, DOWNLOAD -> handle(request);
+                    case BACKUPS, SCHEDULE, PLAN, DOWNLOAD, RECOVERY_KEY -> handle(request, user);
                     default -> others.handle(request, info, user);
                 };
     }
 
-    private ApiReply handle(ApiRequest request) throws InterruptedException {
+    private ApiReply handle(ApiRequest request, User user) throws InterruptedException {
         JsonRoute.requireNoBody(request);
         return switch (request.method() + " " + request.path()) {
             case "GET " + BACKUPS -> JsonRoute.reply(() -> BackupInventory.read(config));
@@ -71,6 +91,7 @@ public record BackupRoutes(ServerConfig config, Store store, ScheduledBackups sc
             case "POST " + PLAN -> JsonRoute.reply(this::preview);
             case "POST " + DOWNLOAD ->
                     JsonStream.reply(stream -> BackupTransfer.send(config, store, stream));
+            case "POST " + RECOVERY_KEY -> JsonRoute.reply(() -> recoveryKey(user));
             default -> throw new ApiStatusException(ApiStatus.methodNotAllowed());
         };
     }
@@ -84,5 +105,14 @@ public record BackupRoutes(ServerConfig config, Store store, ScheduledBackups sc
                 status.revision().value(),
                 store.space().inUseBytes(),
                 status.leader().isPresent());
+    }
+
+    private KeyFile recoveryKey(User user) throws IOException {
+        RecoveryKey key = RecoveryKey.read(RecoveryKey.file(config.pkiDir()));
+        log.atInfo()
+                .addKeyValue("key", key.id())
+                .addKeyValue("user", user.name())
+                .log("sending the recovery key to an administrator");
+        return new KeyFile(key.text());
     }
 }

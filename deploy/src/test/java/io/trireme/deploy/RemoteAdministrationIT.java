@@ -1,0 +1,243 @@
+package io.trireme.deploy;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.admin.Endpoint;
+import io.trireme.deploy.backup.RestorePoint;
+import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.join.KubeconfigText;
+import io.trireme.deploy.pki.CertificateAuthority;
+import io.trireme.deploy.pki.PrivateFolder;
+import io.trireme.deploy.pki.RecoveryKeys;
+import io.trireme.deploy.pki.UserCertificate;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Three servers in this process, and commands that have only a kubeconfig with a balancer's
+ * address.
+ */
+@Timeout(300)
+final class RemoteAdministrationIT {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final List<String> NAMES = List.of("server-1", "server-2", "server-3");
+    private static final List<ControlPlane> servers = new ArrayList<>();
+
+    @TempDir private static Path directory;
+    private static LocalCluster cluster;
+    private static TcpForwarder balancer;
+    private static String admin;
+    private static String reader;
+
+    @TempDir private Path laptop;
+
+    @BeforeAll
+    static void start() throws Exception {
+        cluster = LocalCluster.forThisProcess(directory.resolve("cluster"), 3);
+        for (String name : NAMES) {
+            servers.add(open(name));
+        }
+        balancer = new TcpForwarder(cluster.layout().servers().getFirst().api().url());
+        awaitReady();
+        admin = kubeconfig("alice", "cluster-admin");
+        reader = kubeconfig("bob", "trireme:status-reader");
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        servers.forEach(ControlPlane::close);
+        balancer.close();
+    }
+
+    @Test
+    void backupIsWholeAndOpensWithTheSavedRecoveryKey() throws IOException {
+        Path file = laptop.resolve("backup");
+        Path key = laptop.resolve("key");
+
+        run(admin, "backup create --dry-run " + file);
+        assertFalse(Files.exists(file));
+        run(admin, "backup create " + file);
+        run(admin, "secrets save-recovery-key " + key);
+
+        var point = RestorePoint.read(file, RecoveryKeys.read(List.of(key)));
+        assertEquals(cluster.layout().clusterId(), point.summary().origin().clusterId());
+        assertEquals(RestorePoint.digest(cluster.configuration("server-1")), point.digest());
+        assertEquals(
+                "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(key)));
+        Files.delete(file);
+        fails(78, "backup.secrets already exists", admin, "backup create " + file);
+    }
+
+    @Test
+    void statusReaderReadsStatusAndNothingElse() throws IOException {
+        for (String line : List.of("status", "backup status", "archive status", "secrets status")) {
+            await().atMost(LIMIT).untilAsserted(() -> run(reader, line));
+        }
+        run(reader, "operation status");
+        assertEquals(NAMES, run(reader, "store member list").findValuesAsString("name"));
+        assertEquals(
+                NAMES, List.copyOf(run(reader, "backup list").path("servers").propertyNames()));
+
+        for (String line :
+                List.of(
+                        "backup create " + laptop.resolve("a"),
+                        "secrets save-recovery-key " + laptop.resolve("b"),
+                        "store member remove server-3",
+                        "certificates renew")) {
+            fails(1, "cannot post path", reader, line);
+        }
+        try (var left = Files.list(laptop)) {
+            assertEquals(List.of(), left.toList());
+        }
+    }
+
+    @Test
+    void rotationAndPurgeReachEveryServer() {
+        JsonNode before = run(admin, "secrets rotate --new-key --dry-run");
+        JsonNode after = run(admin, "secrets rotate --new-key");
+
+        assertEquals(before.path("generation").asInt() + 1, after.path("generation").asInt());
+        assertNotEquals(before.path("keys"), after.path("keys"));
+        fails(2, "--yes", admin, "archive purge");
+        long purged = run(admin, "backup purge --dry-run").at("/servers/server-2/purged").asLong();
+        assertTrue(
+                run(admin, "backup purge --yes").at("/servers/server-2/purged").asLong() > purged);
+    }
+
+    @Test
+    void everyServerRenewsItsCertificates() throws IOException {
+        Path certificate = cluster.configuration("server-2").apiCertificate();
+        String old = Files.readString(certificate);
+
+        run(admin, "certificates renew --dry-run");
+        assertEquals(old, Files.readString(certificate));
+        JsonNode renewed = run(admin, "certificates renew");
+
+        assertNotEquals(old, Files.readString(certificate));
+        assertEquals(NAMES, renewed.findValuesAsString("server").stream().distinct().toList());
+    }
+
+    @Test
+    void memberIsReplacedAndLeadershipMoves() throws IOException {
+        JsonNode members = run(admin, "store member list");
+        assertEquals(run("--dir=" + cluster.folder(), "store member list"), members);
+        for (String name : List.of("server-2", "server-1")) {
+            await().atMost(LIMIT)
+                    .untilAsserted(
+                            () ->
+                                    assertEquals(
+                                            name,
+                                            run(admin, "store move-leader " + name)
+                                                    .path("previousLeader")
+                                                    .asString()));
+        }
+        servers.removeLast().close();
+        await().atMost(LIMIT)
+                .untilAsserted(
+                        () ->
+                                fails(
+                                        1,
+                                        "would not form a quorum after this change; nothing was changed",
+                                        admin,
+                                        "store member remove server-2 --dry-run"));
+
+        assertEquals(2, run(admin, "store member remove server-3").path("members").size());
+        PrivateFolder.delete(cluster.configuration("server-3").dataDir());
+        servers.add(open("server-3", "--join=true"));
+        String add = "store member add server-3 --peer=" + members.at("/members/2/peer").asString();
+        assertTrue(run(admin, add).at("/members/2/learner").asBoolean());
+        fails(1, "nothing was changed", admin, add);
+        await().atMost(LIMIT).untilAsserted(() -> run(admin, "store member promote server-3"));
+
+        assertEquals(members, run(admin, "store member list"));
+        awaitReady();
+    }
+
+    private static ControlPlane open(String name, String... settings) throws IOException {
+        return ControlPlane.open(
+                cluster.configuration(name, settings), InstantSource.system(), new SecureRandom());
+    }
+
+    private static Path pki() {
+        return cluster.admin().ca().getParent();
+    }
+
+    private static void awaitReady() {
+        await().atMost(LIMIT).untilAsserted(() -> run("--dir=" + cluster.folder(), "status"));
+    }
+
+    /** Returns the flag for a user with one ClusterRole. */
+    private static String kubeconfig(String user, String role) throws Exception {
+        try (var client =
+                new AdminClient(
+                        Endpoint.of(List.of(balancer.address()), Endpoint.adminTls(pki())),
+                        AdminClient.TIMEOUT)) {
+            client.post(
+                    "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
+                    Map.of(
+                            "metadata",
+                            Map.of("name", user),
+                            "roleRef",
+                            Map.of("kind", "ClusterRole", "name", role),
+                            "subjects",
+                            List.of(Map.of("kind", "User", "name", user))),
+                    JsonNode.class);
+        }
+        var issued =
+                UserCertificate.issue(
+                        pki(),
+                        new CertificateAuthority.Subject(user, List.of(), List.of(), false, true),
+                        Instant.now(),
+                        Duration.ofDays(1));
+        String text =
+                new KubeconfigText(
+                                balancer.address().toString(),
+                                Files.readAllBytes(cluster.admin().ca()))
+                        .withCertificate(
+                                user,
+                                issued.certificate().getBytes(UTF_8),
+                                issued.key().getBytes(UTF_8));
+        String flag = "--kubeconfig=" + Files.writeString(directory.resolve(user), text);
+        await().atMost(LIMIT).untilAsserted(() -> run(flag, "status"));
+        return flag;
+    }
+
+    private static JsonNode run(String target, String line) {
+        var command = new CommandRun();
+        assertEquals(
+                0,
+                command.run((line + " -o json " + target).split(" ")),
+                () -> line + ": " + command.err + command.out);
+        return JsonMapper.shared().readTree(command.out.toString());
+    }
+
+    private static void fails(int code, String sentence, String target, String line) {
+        new CommandRun().assertSaid(code, sentence, (line + " " + target).split(" "));
+    }
+}
