@@ -3,7 +3,7 @@ package io.trireme.clients;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.Test;
+import io.trireme.chaos.cluster.ConcurrentTest;
 
 /** A manifest from its first apply to its last change. */
 @ClientTest
@@ -14,7 +14,7 @@ class KubectlApplyIT {
         this.shop = shop;
     }
 
-    @Test
+    @ConcurrentTest
     void manifestOfManyDocumentsRunsAndIsUnchangedWhenAppliedAgain() throws Exception {
         String file = shop.file("shop.yaml", Manifests.SHOP);
         String afresh =
@@ -45,7 +45,7 @@ class KubectlApplyIT {
         shop.prints("", "diff", "-f", file);
     }
 
-    @Test
+    @ConcurrentTest
     void getAllShowsTheWholeWorkload() throws Exception {
         shop.succeed("apply", "-f", shop.file("shop.yaml", Manifests.SHOP));
         shop.succeed("rollout", "status", "deployment/web", "--timeout=60s");
@@ -68,7 +68,7 @@ class KubectlApplyIT {
         assertTrue(all.matches(expected), () -> all);
     }
 
-    @Test
+    @ConcurrentTest
     void diffEndsWithOneAndShowsWhatWouldChange() throws Exception {
         shop.succeed("apply", "-f", shop.file("web.yaml", Manifests.WEB));
         String changed = shop.file("web2.yaml", Manifests.WEB.replace("nginx:1.27", "nginx:1.28"));
@@ -83,7 +83,7 @@ class KubectlApplyIT {
         shop.awaits("", "diff", "-f", changed);
     }
 
-    @Test
+    @ConcurrentTest
     void dryRunsChangeNothing() throws Exception {
         String file = shop.file("web.yaml", Manifests.WEB);
 
@@ -103,7 +103,7 @@ class KubectlApplyIT {
                 "web");
     }
 
-    @Test
+    @ConcurrentTest
     void serverSideApplyMeetsTheFieldsOfAnotherManager() throws Exception {
         String file = shop.file("web.yaml", Manifests.WEB);
         String changed = shop.file("web2.yaml", Manifests.WEB.replace("nginx:1.27", "nginx:1.28"));
@@ -136,7 +136,7 @@ class KubectlApplyIT {
                 "jsonpath={.spec.template.spec.containers[0].image}");
     }
 
-    @Test
+    @ConcurrentTest
     void editChangesWhatTheEditorChanged() throws Exception {
         shop.succeed("apply", "-f", shop.file("web.yaml", Manifests.WEB));
         var editing = shop.kubectl().withEnvironment("EDITOR", "sed -i s/nginx:1.27/nginx:1.29/");
@@ -155,7 +155,7 @@ class KubectlApplyIT {
                 "jsonpath={.spec.template.spec.containers[0].image}");
     }
 
-    @Test
+    @ConcurrentTest
     void kindThatNobodyServesIsNamed() throws Exception {
         String file =
                 shop.file(
@@ -172,7 +172,7 @@ class KubectlApplyIT {
                 file);
     }
 
-    @Test
+    @ConcurrentTest
     void mistakesAreNamedByFieldWhoeverFindsThem() throws Exception {
         String mistaken =
                 Manifests.WEB

@@ -2,8 +2,9 @@ package io.trireme.clients;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.chaos.cluster.ConcurrentTest;
+
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 /** Changes of one field: patches of every type, labels, annotations, scale, set. */
 @ClientTest
@@ -30,7 +31,7 @@ class KubectlChangeIT {
         shop.succeed("apply", "-f", shop.file("web.yaml", Manifests.WEB));
     }
 
-    @Test
+    @ConcurrentTest
     void patchesOfEveryType() throws Exception {
         shop.prints(PATCHED, "patch", "deployment", "web", "-p", "{\"spec\":{\"replicas\":1}}");
         shop.prints(
@@ -79,7 +80,7 @@ class KubectlChangeIT {
     }
 
     /** A strategic patch finds a container by its name and leaves the others alone. */
-    @Test
+    @ConcurrentTest
     void strategicPatchMergesContainersByName() throws Exception {
         shop.prints(
                 PATCHED,
@@ -99,7 +100,7 @@ class KubectlChangeIT {
                 "jsonpath={range .spec.template.spec.containers[*]}{.name}={.image} {end}");
     }
 
-    @Test
+    @ConcurrentTest
     void patchOfTheStatusTouchesNothingElse() throws Exception {
         shop.succeed("apply", "-f", shop.file("svc.yaml", SERVICE));
 
@@ -123,7 +124,7 @@ class KubectlChangeIT {
                 "jsonpath={.spec.sessionAffinity} {.status.loadBalancer.ingress[0].ip}");
     }
 
-    @Test
+    @ConcurrentTest
     void badPatchesAreRefusedInKubernetesWords() throws Exception {
         shop.refuses(
                 "The Deployment \"web\" is invalid: spec.replicas: Invalid value: -1: must be"
@@ -152,7 +153,7 @@ class KubectlChangeIT {
                 "bad");
     }
 
-    @Test
+    @ConcurrentTest
     void labelsAndAnnotations() throws Exception {
         shop.prints("deployment.apps/web labeled", "label", "deploy", "web", "tier=front");
         shop.prints("deployment.apps/web not labeled", "label", "deploy", "web", "tier=front");
@@ -175,7 +176,7 @@ class KubectlChangeIT {
         shop.prints("deployment.apps/web annotated", "annotate", "deploy", "web", "note-");
     }
 
-    @Test
+    @ConcurrentTest
     void scaleAndItsPrecondition() throws Exception {
         shop.prints("deployment.apps/web scaled", "scale", "deploy", "web", "--replicas=4");
         shop.succeed("rollout", "status", "deploy/web", "--timeout=60s");
@@ -202,7 +203,7 @@ class KubectlChangeIT {
                 "--replicas=3");
     }
 
-    @Test
+    @ConcurrentTest
     void setImageEnvironmentAndResources() throws Exception {
         shop.prints(
                 "deployment.apps/web image updated", "set", "image", "deploy/web", "web=nginx:2");

@@ -2,7 +2,7 @@ package io.trireme.clients;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import org.junit.jupiter.api.Test;
+import io.trireme.chaos.cluster.ConcurrentTest;
 
 /** delete in its forms, and what it leaves. */
 @ClientTest
@@ -13,7 +13,7 @@ class KubectlDeleteIT {
         this.shop = shop;
     }
 
-    @Test
+    @ConcurrentTest
     void byFileTakesEveryObjectOfIt() throws Exception {
         String file = shop.file("shop.yaml", Manifests.SHOP.replaceFirst("(?s)^.*?---\n", ""));
         shop.succeed("apply", "-f", file);
@@ -36,7 +36,7 @@ class KubectlDeleteIT {
         shop.prints("", "get", "replicasets,pods", "-o", "name");
     }
 
-    @Test
+    @ConcurrentTest
     void bySelectorAndOfWhatIsNotThere() throws Exception {
         shop.succeed(
                 "apply",
@@ -64,7 +64,7 @@ class KubectlDeleteIT {
     }
 
     /** kubectl waits until the node has ended the pod; with force it does not. */
-    @Test
+    @ConcurrentTest
     void podsGoGracefullyOrByForce() throws Exception {
         shop.awaitServiceAccount();
         String file =
@@ -95,7 +95,7 @@ class KubectlDeleteIT {
                 .formatted(name, graceSeconds);
     }
 
-    @Test
+    @ConcurrentTest
     void orphansStayWhenTheirOwnerGoes() throws Exception {
         shop.succeed("apply", "-f", shop.file("web.yaml", Manifests.WEB));
         shop.succeed("rollout", "status", "deployment/web", "--timeout=60s");
@@ -124,7 +124,7 @@ class KubectlDeleteIT {
                 "jsonpath={..ownerReferences[*].name}");
     }
 
-    @Test
+    @ConcurrentTest
     void namespaceGoesWithAllThatIsInIt() throws Exception {
         shop.succeed("apply", "-f", shop.file("shop.yaml", Manifests.SHOP));
         shop.succeed("rollout", "status", "deployment/web", "--timeout=60s");

@@ -3,7 +3,7 @@ package io.trireme.clients;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.Test;
+import io.trireme.chaos.cluster.ConcurrentTest;
 
 import java.time.Duration;
 
@@ -56,7 +56,7 @@ class KubectlPartsIT {
         this.shop = shop;
     }
 
-    @Test
+    @ConcurrentTest
     void certificateRequestIsApprovedAndSigned() throws Exception {
         String name = shop.name();
         shop.succeed("create", "-f", shop.file("request.yaml", CERTIFICATE_REQUEST));
@@ -78,7 +78,7 @@ class KubectlPartsIT {
         }
     }
 
-    @Test
+    @ConcurrentTest
     void debugContainerComesIntoAPod() throws Exception {
         shop.awaitServiceAccount();
         shop.succeed("create", "-f", shop.file("pod.yaml", WAITING));
@@ -93,7 +93,7 @@ class KubectlPartsIT {
                         + " {.spec.ephemeralContainers[0].image}");
     }
 
-    @Test
+    @ConcurrentTest
     void podIsResized() throws Exception {
         shop.awaitServiceAccount();
         shop.succeed("create", "-f", shop.file("pod.yaml", WAITING));
@@ -115,7 +115,7 @@ class KubectlPartsIT {
                 "jsonpath={.spec.containers[0].resources.requests.cpu} {.metadata.generation}");
     }
 
-    @Test
+    @ConcurrentTest
     void ingressHasAClassAndHosts() throws Exception {
         shop.prints(
                 "ingress.networking.k8s.io/web created",
@@ -133,7 +133,7 @@ class KubectlPartsIT {
                 "ingress");
     }
 
-    @Test
+    @ConcurrentTest
     void partsOfTheControlPlaneAreHealthy() {
         shop.awaits(
                 """

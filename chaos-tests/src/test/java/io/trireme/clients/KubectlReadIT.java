@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.Test;
+import io.trireme.chaos.cluster.ConcurrentTest;
 
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +20,7 @@ class KubectlReadIT {
         this.shop = shop;
     }
 
-    @Test
+    @ConcurrentTest
     void nodesTellThatTheyAreHollow() throws Exception {
         String nodes = shop.succeed("get", "nodes", "-o", "wide");
 
@@ -39,7 +39,7 @@ class KubectlReadIT {
                 nodes);
     }
 
-    @Test
+    @ConcurrentTest
     void oneObjectInEveryFormat() throws Exception {
         shop.succeed(
                 "apply",
@@ -92,7 +92,7 @@ class KubectlReadIT {
                 yaml);
     }
 
-    @Test
+    @ConcurrentTest
     void selectorsChunksAndMissingThings() throws Exception {
         shop.succeed(
                 "apply",
@@ -131,7 +131,7 @@ class KubectlReadIT {
                 .formatted(name, tier);
     }
 
-    @Test
+    @ConcurrentTest
     void watchPrintsChangesAsTheyCome() throws Exception {
         String[] watch =
                 shop.inNamespace(
@@ -163,7 +163,7 @@ class KubectlReadIT {
         }
     }
 
-    @Test
+    @ConcurrentTest
     void describeTellsOfEveryKindInUse() throws Exception {
         shop.succeed("apply", "-f", shop.file("shop.yaml", Manifests.SHOP));
         shop.succeed("rollout", "status", "deployment/web", "--timeout=60s");
@@ -216,7 +216,7 @@ class KubectlReadIT {
         }
     }
 
-    @Test
+    @ConcurrentTest
     void explainShowsFieldsAndTheirMeaning() throws Exception {
         String strategy = shop.succeed("explain", "deployment.spec.strategy");
         assertTrue(
@@ -238,7 +238,7 @@ class KubectlReadIT {
         shop.refuses("error: field \"nosuch\" does not exist", "explain", "deployment.spec.nosuch");
     }
 
-    @Test
+    @ConcurrentTest
     void discovery() throws Exception {
         var versions = shop.succeed("api-versions").lines().toList();
         assertTrue(
@@ -269,7 +269,7 @@ class KubectlReadIT {
         }
     }
 
-    @Test
+    @ConcurrentTest
     void clusterInfoVersionAndRawPaths() throws Exception {
         assertTrue(
                 shop.succeed("cluster-info")
@@ -289,7 +289,7 @@ class KubectlReadIT {
                 "/nonsense");
     }
 
-    @Test
+    @ConcurrentTest
     void eventsTellWhatHappened() throws Exception {
         shop.succeed("apply", "-f", shop.file("web.yaml", Manifests.WEB));
         shop.succeed("rollout", "status", "deployment/web", "--timeout=60s");
@@ -311,7 +311,7 @@ class KubectlReadIT {
                 () -> some);
     }
 
-    @Test
+    @ConcurrentTest
     void topListsEveryNode() {
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(

@@ -36,6 +36,9 @@ public final class RunningCluster implements AutoCloseable {
 
     private static final Duration ETCDCTL_LIMIT = Duration.ofSeconds(60);
 
+    /** Each {@code status} starts a JVM, which takes CPU from the servers that it waits for. */
+    private static final Duration STATUS_PAUSE = Duration.ofSeconds(1);
+
     /** Eight JVMs that start at once on a busy machine take longer than the default. */
     private static final String WAIT = "--wait=300";
 
@@ -205,6 +208,7 @@ public final class RunningCluster implements AutoCloseable {
             if (System.nanoTime() > deadline) {
                 throw new AssertionError("not so after " + limit + ": " + state);
             }
+            Thread.sleep(STATUS_PAUSE);
             state = status();
         }
         return state;

@@ -141,7 +141,9 @@ public final class StoreCluster implements AutoCloseable {
         if (isRunning(server)) {
             return;
         }
-        var command = new ArrayList<>(machine(server).commandPrefix());
+        // Linux shares the CPU among sessions, and each process of a local cluster has its own.
+        var command = new ArrayList<>(List.of("setsid"));
+        command.addAll(machine(server).commandPrefix());
         command.addAll(List.of(trireme.script().toString(), "server", "--config"));
         command.add(configuration(server).toString());
         command.addAll(List.of(settings));

@@ -16,7 +16,7 @@ public final class SharedFixture {
     private SharedFixture() {}
 
     /** Returns the running fixture, or replaces one of another type. JUnit closes the last one. */
-    public static <T extends AutoCloseable> T of(
+    public static synchronized <T extends AutoCloseable> T of(
             ExtensionContext context, Class<T> type, Supplier<T> start) {
         var store = context.getRoot().getStore(STORE);
         AutoCloseable running = store.get(KEY, AutoCloseable.class);

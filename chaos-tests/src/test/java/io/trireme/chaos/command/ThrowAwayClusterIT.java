@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.trireme.chaos.cluster.SecondLane;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** {@code trireme chaos run} without a target. */
+@SecondLane
 final class ThrowAwayClusterIT {
     @TempDir private Path directory;
     @TempDir private Path temporary;

@@ -1,6 +1,8 @@
 package io.trireme.chaos.faults;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.chaos.machines.FsyncDelay;
 import io.trireme.chaos.machines.Network;
@@ -15,12 +17,16 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** Three servers for all tests of a class. A failed test leaves their logs behind. */
 final class FaultCluster implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
+    private static final Duration REPAIR_LIMIT = Duration.ofMinutes(3);
+
     private final Network network;
     private final Preparation preparation;
     private final Map<String, SkewedClock> clocks = new TreeMap<>();
@@ -44,7 +50,7 @@ final class FaultCluster implements BeforeAllCallback, AfterEachCallback, AfterA
 
     /** Servers may repair themselves. In all other clusters that fails the test. */
     static FaultCluster withRepairs() {
-        return new FaultCluster(Network.LOOPBACK, servers -> servers.expectsRepairs = true);
+        return new FaultCluster(Network.LOOPBACK, FaultCluster::allowRepairs);
     }
 
     /** Each server has a clock that can be set. */
@@ -146,6 +152,35 @@ final class FaultCluster implements BeforeAllCallback, AfterEachCallback, AfterA
                             context.getRequiredTestMethod().getName()));
         }
         assertEquals(List.of(), repaired, "servers that repaired themselves");
+    }
+
+    /** From now on, a server that repairs itself does not fail the test. */
+    void allowRepairs() {
+        expectsRepairs = true;
+    }
+
+    void awaitRepair(String server) throws IOException, InterruptedException {
+        awaitRepairRecord(server, "stage=DONE");
+        cluster.awaitReady(List.of(server));
+        try (var report = cluster.report(server)) {
+            assertTrue(report.lastRepair().isAfter(Instant.EPOCH));
+        }
+        try (var peer = cluster.report("server-1")) {
+            await().atMost(REPAIR_LIMIT)
+                    .until(() -> peer.clusterStatus().contains(server + " began a self-repair"));
+        }
+        assertTrue(repairedServers().contains(server));
+    }
+
+    void awaitRepairRecord(String server, String start) {
+        Path record = cluster.data(server).resolve("repair");
+        await().atMost(REPAIR_LIMIT)
+                .pollInterval(Duration.ofMillis(10))
+                .failFast(server + " exited", () -> !cluster.isRunning(server))
+                .until(
+                        () ->
+                                Files.exists(record)
+                                        && Files.readString(record).matches("(?s)" + start + ".*"));
     }
 
     /** Reads the record beside the data directory, which a wipe or a power cut does not reach. */

@@ -11,37 +11,20 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.time.Duration;
 
-/** Packets between members are lost; clients reach all members throughout. */
+/**
+ * Packets between members are lost; clients reach all members throughout. {@link ServerFaultsIT}
+ * has the full partition.
+ */
 @Tag("chaos")
 @Tag("root")
 final class PartitionIT {
-    private static final Duration LONGER_THAN_AN_ELECTION = Duration.ofSeconds(5);
+    static final Duration LONGER_THAN_AN_ELECTION = Duration.ofSeconds(5);
 
     @RegisterExtension static final FaultCluster servers = FaultCluster.on(Network.NAMESPACES);
 
     @AfterEach
     void heal() throws Exception {
         servers.cluster().healAll();
-    }
-
-    @Test
-    void leaderIsCutOff() throws Exception {
-        var cluster = servers.cluster();
-        try (var scenario = FaultScenario.start("partition-full", cluster)) {
-            String leader = cluster.requireLeader();
-            scenario.during(
-                    "the leader is cut off from both others",
-                    () -> {
-                        for (String other : cluster.others(leader)) {
-                            cluster.cut(leader, other);
-                            cluster.cut(other, leader);
-                        }
-                    });
-            scenario.letRun(LONGER_THAN_AN_ELECTION);
-            assertNotEquals(leader, cluster.requireLeader());
-            scenario.during("it is back", cluster::healAll);
-            scenario.judge();
-        }
     }
 
     /** It still says that it leads, and hears no answer. */

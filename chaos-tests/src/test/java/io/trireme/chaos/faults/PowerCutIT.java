@@ -1,11 +1,14 @@
 package io.trireme.chaos.faults;
 
+import io.trireme.chaos.cluster.SecondLane;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A client history through a power cut of all servers. */
 @Tag("root")
+@SecondLane
 final class PowerCutIT {
     @RegisterExtension static final FaultCluster servers = FaultCluster.withPowerCutDisks();
 

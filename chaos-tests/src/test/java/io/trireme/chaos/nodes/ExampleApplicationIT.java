@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.chaos.cluster.ConcurrentTest;
 import io.trireme.chaos.cluster.TriremeScript;
 
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -38,7 +40,7 @@ final class ExampleApplicationIT {
         this.namespace = namespace;
     }
 
-    @Test
+    @ConcurrentTest
     void clientReachesEveryReplicaByName() throws Exception {
         runReadmeCommands();
         Set<String> greetings =
@@ -105,6 +107,7 @@ final class ExampleApplicationIT {
 
     /** kubectl streams over WebSockets, or over SPDY when it is older or told to. */
     @ParameterizedTest
+    @Execution(ExecutionMode.CONCURRENT)
     @ValueSource(strings = {"true", "false"})
     void logsExecCopyAndPortForwardWork(String webSockets, @TempDir Path directory)
             throws Exception {

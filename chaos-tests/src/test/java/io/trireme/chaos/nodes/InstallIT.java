@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.chaos.cluster.Result;
+import io.trireme.chaos.cluster.SecondLane;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,6 +27,7 @@ import java.util.concurrent.Executors;
 /** The commands of docs/install.md on three empty machines. Each test builds on the one before. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("root")
+@SecondLane
 final class InstallIT {
     private static final String FIRST = "node-1";
     private static final String THIRD = "node-3";

@@ -12,9 +12,9 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointConditions;
+import io.trireme.chaos.cluster.ConcurrentTest;
 
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 import java.io.IOException;
@@ -122,7 +122,7 @@ class KubeletIT {
                                         () -> namespace.events(pod).toString()));
     }
 
-    @Test
+    @ConcurrentTest
     void badPodsGetKubernetesReasons() {
         create("missing-image", "containers: [{name: main, image: localhost/trireme/missing:1}]");
         create(
@@ -157,7 +157,7 @@ class KubeletIT {
                                 "Back-off pulling image \"localhost/trireme/missing:1\": ErrImagePull"));
     }
 
-    @Test
+    @ConcurrentTest
     void podGetsAUserNamespaceOrDoesNotStart() throws Exception {
         create(
                 "mapped",
@@ -176,7 +176,7 @@ class KubeletIT {
         }
     }
 
-    @Test
+    @ConcurrentTest
     void podWaitsForItsConfigMapAndKeyAndThenSeesUpdates() throws Exception {
         create(
                 "env",
@@ -215,7 +215,7 @@ class KubeletIT {
                         "blue"::equals);
     }
 
-    @Test
+    @ConcurrentTest
     void terminationRunsPreStopThenTermThenKillWithTheSidecarLast() throws Exception {
         create(
                 "web",
@@ -267,7 +267,7 @@ class KubeletIT {
         return nodes.on(NODE).output("sh", "-c", script, uid);
     }
 
-    @Test
+    @ConcurrentTest
     void crashLoopBacksOffAndKeepsTheLastMessageAndLog() throws Exception {
         create(
                 "crash",
@@ -288,7 +288,7 @@ class KubeletIT {
         assertEquals("last words", namespace.kubectl("logs", "crash", "--previous"));
     }
 
-    @Test
+    @ConcurrentTest
     void probesDecideReadinessAndRestarts() throws Exception {
         create(
                 "probed",
@@ -313,7 +313,7 @@ class KubeletIT {
         awaitEvent("probed", "Killing: Container main failed liveness probe, will be restarted");
     }
 
-    @Test
+    @ConcurrentTest
     void deadlineAndFailedPostStartHookEndAPod() {
         create(
                 "late",
@@ -329,7 +329,7 @@ class KubeletIT {
         awaitEvent("hooked", "FailedPostStartHook: PostStartHook failed");
     }
 
-    @Test
+    @ConcurrentTest
     void limitsAndSecurityContextReachTheKernelAndAResizeNeedsNoRestart() throws Exception {
         create(
                 "limited",
@@ -385,7 +385,7 @@ class KubeletIT {
         return nodes.on(NODE).output("sh", "-c", script, uid, id.replace("containerd://", ""));
     }
 
-    @Test
+    @ConcurrentTest
     void hostPortAndHostNetworkAreReachedAtTheNodesAddress() throws Exception {
         String server =
                 "name: main, BUSYBOX, command: [sh, -c, 'hostname >/tmp/index.html; exec httpd -f -h /tmp -p %d']";
@@ -412,7 +412,7 @@ class KubeletIT {
                         List.of("mapped", NODE, "mapped", NODE)::equals);
     }
 
-    @Test
+    @ConcurrentTest
     void subPathCannotLeaveItsVolumeByASymlink() {
         create(
                 "escape",

@@ -5,8 +5,9 @@ import static io.trireme.chaos.nodes.TestNamespace.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.chaos.cluster.ConcurrentTest;
+
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 import java.util.List;
@@ -28,7 +29,7 @@ final class NetworkModelIT {
         this.namespace = namespace;
     }
 
-    @Test
+    @ConcurrentTest
     void podsAndNodesReachEveryPodWithoutNat() throws Exception {
         var pods = startPeerServers();
 
@@ -62,7 +63,7 @@ final class NetworkModelIT {
         }
     }
 
-    @Test
+    @ConcurrentTest
     void egressIsMasqueradedButTrafficToNodesIsNot() throws Exception {
         namespace.run("client", "node-1", "sleep 3600");
         String pod = namespace.awaitReady("client").getStatus().getPodIP();
@@ -78,7 +79,7 @@ final class NetworkModelIT {
         }
     }
 
-    @Test
+    @ConcurrentTest
     void clusterDnsAnswersOverUdpAndTcp() throws Exception {
         for (String transport : List.of("+notcp", "+tcp")) {
             assertEquals(
@@ -93,7 +94,7 @@ final class NetworkModelIT {
         }
     }
 
-    @Test
+    @ConcurrentTest
     void podsReachTheKubernetesService() throws Exception {
         namespace.run(
                 "client",

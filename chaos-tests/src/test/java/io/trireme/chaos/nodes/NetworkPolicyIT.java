@@ -11,7 +11,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import java.util.List;
 
 /** NetworkPolicies from the API to real pods' packets. */
-@Tag("chaos")
 @ExtendWith(SharedNodes.class)
 @Tag("root")
 final class NetworkPolicyIT {

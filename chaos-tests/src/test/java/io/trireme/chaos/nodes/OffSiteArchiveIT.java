@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trireme.chaos.cluster.Result;
 import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaos.cluster.SecondLane;
 import io.trireme.chaos.cluster.TriremeScript;
 import io.trireme.chaos.machines.FileTree;
 
@@ -34,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Clusters that lose everything but a bucket on a real S3 server and the recovery key. */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
+@SecondLane
 final class OffSiteArchiveIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String MAPS = "/api/v1/namespaces/default/configmaps";

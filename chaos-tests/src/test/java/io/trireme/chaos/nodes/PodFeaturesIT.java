@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.trireme.chaos.cluster.ConcurrentTest;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,7 +55,7 @@ final class PodFeaturesIT {
                                                 .strip()));
     }
 
-    @Test
+    @ConcurrentTest
     void debugSeesItsTargetsProcessesAndTheNodesFiles() throws Exception {
         namespace.run("app", NODE, "exec sleep 1234");
         namespace.kubectl(
@@ -155,7 +156,7 @@ final class PodFeaturesIT {
                 .toList();
     }
 
-    @Test
+    @ConcurrentTest
     void staticPodHasAMirrorPodAndALogLink() throws Exception {
         Path file =
                 Files.createDirectories(nodes.file(NODE, "/var/lib/trireme/manifests"))

@@ -11,6 +11,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.trireme.chaos.cluster.Result;
 import io.trireme.chaos.cluster.RunningCommand;
+import io.trireme.chaos.cluster.SecondLane;
 import io.trireme.chaos.cluster.TriremeScript;
 
 import org.junit.jupiter.api.AfterEach;
@@ -31,6 +32,7 @@ import java.util.stream.Stream;
  * test's own, so nothing else changes its network, and the uplink leads nowhere else.
  */
 @Tag("root")
+@SecondLane
 final class UpAndDownIT {
     /** Reserved for documentation: RFC 5737. */
     private static final String OUTSIDE = "198.51.100.1";

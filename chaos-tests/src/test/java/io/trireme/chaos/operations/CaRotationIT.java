@@ -13,6 +13,7 @@ import io.trireme.chaos.cluster.Kubectl;
 import io.trireme.chaos.cluster.Result;
 import io.trireme.chaos.cluster.RunningCluster;
 import io.trireme.chaos.cluster.RunningCommand;
+import io.trireme.chaos.cluster.SecondLane;
 import io.trireme.chaos.cluster.TriremeScript;
 import io.trireme.client.ApiCall;
 import io.trireme.client.http.HttpTransport;
@@ -34,6 +35,7 @@ import java.util.Base64;
 import java.util.List;
 
 /** Both commands of a CA rotation on one server, with a hollow node and an agent. */
+@SecondLane
 final class CaRotationIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String TOKEN_SECRET =

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaos.cluster.SecondLane;
 import io.trireme.chaos.cluster.TriremeScript;
 
 import org.junit.jupiter.api.Test;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** {@code upgrade apply} on a single server, where no quorum is left to record a failure. */
+@SecondLane
 final class UpgradeApplyIT {
     @Test
     void serverGoesBackFromABuildThatDoesNotStartAndKeepsOneThatDoes(@TempDir Path broken)

@@ -6,20 +6,27 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import com.sun.security.auth.module.UnixSystem;
 
+import io.trireme.chaos.cluster.SecondLane;
 import io.trireme.chaos.machines.StoreCluster;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 
-/** One server half fails while clients' histories are recorded; the other two must go on. */
-final class GreyFailuresIT {
+/** One server half fails, is cut off or loses its data; the other two must go on. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SecondLane
+final class ServerFaultsIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final Duration STALLED = Duration.ofHours(1);
 
@@ -166,6 +173,49 @@ final class GreyFailuresIT {
             repair();
             scenario.judge();
         }
+    }
+
+    @Test
+    @Tag("root")
+    void leaderIsCutOff() throws Exception {
+        try (var scenario = FaultScenario.start("partition-full", cluster)) {
+            scenario.during(
+                    "the leader is cut off from both others",
+                    () -> {
+                        for (String other : cluster.others(leader)) {
+                            cluster.cut(leader, other);
+                            cluster.cut(other, leader);
+                        }
+                    });
+            scenario.letRun(PartitionIT.LONGER_THAN_AN_ELECTION);
+            assertNotEquals(leader, cluster.requireLeader());
+            scenario.during("it is back", cluster::healAll);
+            scenario.judge();
+        } finally {
+            cluster.healAll();
+        }
+    }
+
+    /** Last, since a repair fails every other test. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void wipedServerThatStartsBeforeItsPeersIsRepaired() throws Exception {
+        servers.allowRepairs();
+        String victim = "server-3";
+        await().atMost(LIMIT).until(() -> Files.exists(cluster.data(victim).resolve("enrolled")));
+        cluster.kill(victim);
+        cluster.wipe(victim);
+        for (String other : cluster.others(victim)) {
+            cluster.pause(other);
+        }
+        cluster.start(victim);
+        await().atMost(LIMIT).until(() -> Files.exists(cluster.data(victim).resolve("state")));
+
+        for (String other : cluster.others(victim)) {
+            cluster.resume(other);
+        }
+
+        servers.awaitRepair(victim);
     }
 
     private void assertYields(String name, String sick, String cause, FaultScenario.Action fault)
