@@ -43,11 +43,12 @@ final class AgentKillsIT {
             ctr --namespace=k8s.io containers list --quiet
             ctr --namespace=k8s.io snapshots list | grep Active
             ip -o link show type veth | grep -v ': eth0@'
-            grep -E '/pods/|netns/|/io.containerd' /proc/self/mountinfo
+            %s | grep -E '/pods/|netns/|/io.containerd'
             find /sys/fs/cgroup -type d -name 'pod*'
             find /var/lib /run -fstype proc -prune -o -type f -name '10.244.*' -print
             find /var/lib/trireme /var/log '(' -path '*/pods/*' -o -path '*/pod-files/*' ')' -prune -print
-            """;
+            """
+                    .formatted(RealNodes.OWN_MOUNTS);
 
     /** A time without an agent, and the containers that the killed agent had created. */
     private record Kill(Instant from, Instant until, List<String> containers) {

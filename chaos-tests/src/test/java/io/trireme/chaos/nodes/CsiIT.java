@@ -98,7 +98,10 @@ final class CsiIT {
             namespace.client().pods().withName("user").withGracePeriod(0).delete();
             nodes.cluster().restart();
             await().until(() -> attachments.list().getItems().isEmpty());
-            assertFalse(nodes.on(NODE).output("cat", "/proc/mounts").contains("kubernetes.io~csi"));
+            assertFalse(
+                    nodes.on(NODE)
+                            .output("sh", "-c", RealNodes.OWN_MOUNTS)
+                            .contains("kubernetes.io~csi"));
             assertEquals(List.of("written"), namespace.lines(NODE, "file"));
         } finally {
             nodes.client().persistentVolumes().withName(namespace.name()).delete();

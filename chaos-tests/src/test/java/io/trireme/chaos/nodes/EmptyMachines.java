@@ -1,6 +1,7 @@
 package io.trireme.chaos.nodes;
 
 import io.trireme.chaos.cluster.Result;
+import io.trireme.chaos.machines.ExitHook;
 import io.trireme.chaos.machines.FileTree;
 
 import java.io.IOException;
@@ -23,14 +24,17 @@ final class EmptyMachines implements AutoCloseable {
 
     private final Path root;
     private final Path machines;
+    private final ExitHook atExit;
 
     private EmptyMachines(Path root) {
         this.root = root;
         this.machines = root.resolve("machines");
+        this.atExit = new ExitHook(root.toString(), this::remove);
     }
 
     static EmptyMachines boot() throws IOException, InterruptedException {
         var machines = new EmptyMachines(Files.createTempDirectory("trireme-install-"));
+        machines.atExit.register();
         boolean booted = false;
         try {
             machines.unpack();
@@ -136,6 +140,11 @@ final class EmptyMachines implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        remove();
+        atExit.cancel();
+    }
+
+    private void remove() throws IOException {
         try {
             if (Files.exists(machines)) {
                 Programs.HOST.output(launcher(), "down", "--delete", "--dir=" + machines);

@@ -38,11 +38,12 @@ final class InstallIT {
             find /etc/trireme /var/lib/trireme* /var/log/trireme /run/trireme-*.pid /etc/cni/net.d/* -maxdepth 0 2>/dev/null
             cat /proc/[0-9]*/comm 2>/dev/null | grep -E 'java|httpd'
             ctr --namespace k8s.io containers list --quiet
-            { nft list tables; ip link; cat /proc/self/mounts; } | grep -E 'trireme(0|-vxlan|-network|-proxy|-dns|-agent)'
+            { nft list tables; ip link; %s; } | grep -E 'trireme(0|-vxlan|-network|-proxy|-dns|-agent)'
             ip route show table all proto 116
             ip address show dev lo | grep 10.96
             true
-            """;
+            """
+                    .formatted(RealNodes.OWN_MOUNTS);
 
     /** The machines share a disk that may be nearly full, and cannot pull their images again. */
     static final String NO_EVICTION =

@@ -97,7 +97,7 @@ final class PostgresqlFailoverIT {
             await().until(
                             () ->
                                     !nodes.on(node)
-                                            .output("cat", "/proc/mounts")
+                                            .output("sh", "-c", RealNodes.OWN_MOUNTS)
                                             .contains("kubernetes.io~csi"));
         }
         for (PodCsiDriver driver : drivers) {

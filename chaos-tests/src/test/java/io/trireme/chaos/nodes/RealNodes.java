@@ -16,6 +16,12 @@ import java.util.List;
 final class RealNodes implements AutoCloseable {
     static final List<String> NAMES = List.of("node-1", "node-2", "node-3");
 
+    /**
+     * Prints the mounts that a node has made since its boot. Its mount table begins with a copy of
+     * the host's, which has other programs' mounts and network namespaces.
+     */
+    static final String OWN_MOUNTS = "tac /proc/mounts | sed '\\| /run/trireme/proc |,$d'";
+
     private final RunningCluster cluster;
     private final KubernetesClient client;
 

@@ -13,6 +13,7 @@ import io.trireme.chaos.cluster.Result;
 import io.trireme.chaos.cluster.RunningCommand;
 import io.trireme.chaos.cluster.SecondLane;
 import io.trireme.chaos.cluster.TriremeScript;
+import io.trireme.chaos.machines.ExitHook;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,6 +51,7 @@ final class UpAndDownIT {
     private RunningCommand hostNetwork;
     private Programs host;
     private String networkBefore;
+    private ExitHook atExit;
 
     @BeforeEach
     void createHost() throws Exception {
@@ -66,15 +68,22 @@ final class UpAndDownIT {
                 hostNetwork.awaitLine("ready"::equals, LIMIT).isPresent(),
                 "needs root, unshare and ip");
         host = Programs.inNetworkOf(hostNetwork.pid());
+        atExit = new ExitHook(root.toString(), this::remove);
+        atExit.register();
         host.output("ip", "address", "add", OUTSIDE + "/32", "dev", "lo");
         networkBefore = host.output("sh", "-c", NETWORK_STATE);
     }
 
     @AfterEach
     void removeHost() throws Exception {
+        remove();
+        atExit.cancel();
+    }
+
+    private void remove() throws IOException, InterruptedException {
         try (var _ = hostNetwork) {
             if (Files.exists(directory.resolve("cluster.json"))) {
-                trireme("down", "--delete").requireSuccess();
+                Programs.HOST.output(command("down", "--delete"));
             }
         }
     }
