@@ -235,21 +235,12 @@ final class ThreeNodesIT {
 
     private Process start(int index) throws IOException {
         Path home = folder.resolve("server-" + (index + 1));
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--enable-native-access=ALL-UNNAMED",
-                        "--sun-misc-unsafe-memory-access=allow",
-                        "-Xmx256m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dlogback.configurationFile=logback-console.xml",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Trireme.class.getName(),
-                        "server",
-                        "--config",
-                        home.resolve("server.yaml").toString())
-                .redirectErrorStream(true)
+        var builder =
+                new ProcessBuilder(
+                        "../trireme", "server", "--config", home.resolve("server.yaml").toString());
+        builder.environment().put("TRIREME_HEAP_MAX", "256m");
+        builder.environment().put("TRIREME_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1");
+        return builder.redirectErrorStream(true)
                 .redirectOutput(Redirect.appendTo(home.resolve("log").toFile()))
                 .start();
     }

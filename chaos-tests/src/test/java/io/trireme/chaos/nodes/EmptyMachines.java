@@ -22,6 +22,20 @@ final class EmptyMachines implements AutoCloseable {
     private static final String ENTER_CGROUP =
             "while read -r d; do echo $$ >\"$d/$1/system/cgroup.procs\"; done <\"$0\"; shift; exec \"$@\"";
 
+    /** Creates the runtime's own archive, which a tarball has too. */
+    private static final String ARCHIVE_JDK =
+            "\"$0/runtime/bin/java\" -Xshare:dump -XX:+UseCompactObjectHeaders";
+
+    /** Merges the JVMs' class lists, without what only holds within one list, into one archive. */
+    private static final String ARCHIVE_LOADED =
+            """
+            cd "$0" && . lib/launch.sh && mkdir lib/aot
+            sed -e '/ source: /d' -e '/^@cp /d' -e 's/ id: .*//' "$1"/*.classes | awk '!seen[$0]++' >"$1/classes"
+            %s -XX:SharedArchiveFile=lib/aot/new "-XX:SharedClassListFile=$1/classes" -cp "$(class_path server "$0/lib")"
+            ln lib/aot/new lib/aot/server.aot && mv lib/aot/new lib/aot/command.aot
+            """
+                    .formatted(ARCHIVE_JDK);
+
     private final Path root;
     private final Path machines;
     private final ExitHook atExit;
@@ -65,6 +79,7 @@ final class EmptyMachines implements AutoCloseable {
                     CHECKOUT + "/deploy/target/dist",
                     home,
                     "tree");
+            Programs.HOST.output("sh", "-c", ARCHIVE_JDK, home);
         } else {
             Programs.HOST.output("tar", "-xzf", tarball, "--strip-components=1", "-C", home);
         }
@@ -136,6 +151,25 @@ final class EmptyMachines implements AutoCloseable {
     /** Runs a command line as a user would type it. */
     Result type(String machine, String commandLine) throws IOException, InterruptedException {
         return on(machine).run("sh", "-c", commandLine);
+    }
+
+    /**
+     * As {@link #type}. If the package has no AOT caches, later servers and commands start from an
+     * archive of the classes that this command and its services have loaded.
+     */
+    Result typeAndCacheClasses(String machine, String commandLine)
+            throws IOException, InterruptedException {
+        if (Files.exists(home().resolve("lib/aot"))) {
+            return type(machine, commandLine);
+        }
+        String option = "-XX:DumpLoadedClassList=" + machines + "/%p.classes";
+        Result result =
+                on(machine).run("env", "TRIREME_JAVA_OPTIONS=" + option, "sh", "-c", commandLine);
+        if (result.success()) {
+            Programs.HOST.output(
+                    "bash", "-ec", ARCHIVE_LOADED, home().toString(), machines.toString());
+        }
+        return result;
     }
 
     @Override

@@ -61,7 +61,10 @@ final class InstallIT {
                 FIRST,
                 "echo '{apiVersion: v1, kind: Namespace, metadata: {name: first}}' >/tmp/first.yaml");
         var printed =
-                succeed(FIRST, "trireme init --addon /tmp/first.yaml" + NO_EVICTION)
+                machines.typeAndCacheClasses(
+                                FIRST, "trireme init --addon /tmp/first.yaml" + NO_EVICTION)
+                        .requireSuccess()
+                        .out()
                         .lines()
                         .map(String::strip)
                         .filter(line -> line.startsWith("trireme join "))
