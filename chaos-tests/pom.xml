@@ -38,7 +38,7 @@
           <excludedGroups>${faults.groups.excluded}</excludedGroups>
           <environmentVariables>
             <!-- Servers here live for minutes: what the second compiler costs they would not win back. -->
-            <TRIREME_JAVA_OPTIONS>-XX:TieredStopAtLevel=1</TRIREME_JAVA_OPTIONS>
+            <TRIREME_SERVER_JAVA_OPTIONS>-XX:TieredStopAtLevel=1</TRIREME_SERVER_JAVA_OPTIONS>
           </environmentVariables>
         </configuration>
       </plugin>

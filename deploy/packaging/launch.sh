@@ -105,8 +105,9 @@ tuning() {
     *) common+=(-Xms8m -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
   esac
   # Whatever is wanted besides; the last of two that contradict each other counts.
-  local more
-  read -ra more <<<"${TRIREME_JAVA_OPTIONS:-}"
+  local more wanted=${TRIREME_JAVA_OPTIONS:-}
+  [ "$1" != server ] || wanted+=" ${TRIREME_SERVER_JAVA_OPTIONS:-}"
+  read -ra more <<<"$wanted"
   printf '%s\n' "${common[@]}" ${more[@]+"${more[@]}"}
 }
 

@@ -68,4 +68,11 @@ final class DefaultHeapTest {
     void anExplicitHeapWins() throws Exception {
         assertEquals("-Xmx20g", heap(1024, Map.of("TRIREME_HEAP_MAX", "20g")));
     }
+
+    @Test
+    void optionsForServersComeLast() throws Exception {
+        var environment =
+                Map.of("TRIREME_JAVA_OPTIONS", "-Xmx2g", "TRIREME_SERVER_JAVA_OPTIONS", "-Xmx3g");
+        assertEquals("-Xmx512m-Xmx2g-Xmx3g", heap(1024, environment));
+    }
 }

@@ -100,7 +100,8 @@ public final class RunningCluster implements AutoCloseable {
         var script =
                 TriremeScript.require()
                         .with("TRIREME_HEAP_MAX", heap)
-                        .with("TRIREME_JAVA_OPTIONS", "");
+                        .with("TRIREME_JAVA_OPTIONS", "")
+                        .with("TRIREME_SERVER_JAVA_OPTIONS", "");
         return up(script, Files.createTempDirectory("trireme-cluster-"), servers, nodes, "hollow");
     }
 

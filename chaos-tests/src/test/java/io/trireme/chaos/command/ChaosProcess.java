@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -31,9 +32,9 @@ final class ChaosProcess {
 
     /**
      * @param directory gets the report
-     * @param javaOptions for every JVM of the run
+     * @param variables added to the environment
      */
-    static ChaosProcess start(Path directory, String javaOptions, String... arguments)
+    static ChaosProcess start(Path directory, Map<String, String> variables, String... arguments)
             throws IOException {
         Path report = directory.resolve("report");
         // A shell's background job, as a build may be, would ignore SIGINT.
@@ -41,12 +42,8 @@ final class ChaosProcess {
         line.add(TriremeScript.require().script().toString());
         line.addAll(List.of("chaos", "run", "--report=" + report));
         line.addAll(List.of(arguments));
-        var environment =
-                Map.of(
-                        "TRIREME_NO_BUILD",
-                        "1",
-                        "TRIREME_JAVA_OPTIONS",
-                        ("-XX:TieredStopAtLevel=1 " + javaOptions).strip());
+        var environment = new HashMap<>(variables);
+        environment.put("TRIREME_NO_BUILD", "1");
         return new ChaosProcess(RunningCommand.start(line, environment, ""), report);
     }
 

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /** {@code trireme chaos run} without a target. */
 @SecondLane
@@ -23,9 +24,15 @@ final class ThrowAwayClusterIT {
     @TempDir private Path directory;
     @TempDir private Path temporary;
 
-    private ChaosProcess run(String javaOptions, String... arguments) throws IOException {
+    private ChaosProcess run(String serverOptions, String... arguments) throws IOException {
         return ChaosProcess.start(
-                directory, "-Djava.io.tmpdir=" + temporary + " " + javaOptions, arguments);
+                directory,
+                Map.of(
+                        "TRIREME_JAVA_OPTIONS",
+                        "-Djava.io.tmpdir=" + temporary,
+                        "TRIREME_SERVER_JAVA_OPTIONS",
+                        "-XX:TieredStopAtLevel=1 " + serverOptions),
+                arguments);
     }
 
     private void assertNothingIsLeft() throws IOException {

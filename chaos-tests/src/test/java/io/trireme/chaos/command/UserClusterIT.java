@@ -64,7 +64,7 @@ final class UserClusterIT {
                         cluster.servers().stream().map(name -> Map.of("name", name)).toList());
         Path file = directory.resolve("target.yaml");
         JsonMapper.shared().writeValue(file, content);
-        return ChaosProcess.start(directory, "", scenario, "--target=" + file, "--yes");
+        return ChaosProcess.start(directory, Map.of(), scenario, "--target=" + file, "--yes");
     }
 
     private String trireme(String command) {
@@ -146,7 +146,7 @@ final class UserClusterIT {
 
     @Test
     void localClusterSurvivesItsScenarios() throws Exception {
-        ChaosProcess.start(directory, "", "restart", "restore", "--dir=" + cluster.folder())
+        ChaosProcess.start(directory, Map.of(), "restart", "restore", "--dir=" + cluster.folder())
                 .assertEnds(0, "kill a server: ", "This cluster reaches level 1.");
     }
 
@@ -154,7 +154,7 @@ final class UserClusterIT {
     void clusterThatIsNotWholeIsLeftAlone() throws Exception {
         cluster.kill("server-2");
         try {
-            ChaosProcess.start(directory, "", "--dir=" + cluster.folder())
+            ChaosProcess.start(directory, Map.of(), "--dir=" + cluster.folder())
                     .assertEnds(3, "the cluster is not healthy: server-");
             assertTrue(cluster.status().server("server-2").pid().isEmpty());
         } finally {

@@ -145,7 +145,7 @@ final class EmptyMachines implements AutoCloseable {
                                 + ":/usr/sbin:/sbin:"
                                 + System.getenv("PATH"),
                         "KUBECONFIG=/etc/trireme/admin.kubeconfig",
-                        "TRIREME_JAVA_OPTIONS=-XX:TieredStopAtLevel=1"));
+                        "TRIREME_SERVER_JAVA_OPTIONS=-XX:TieredStopAtLevel=1"));
     }
 
     /** Runs a command line as a user would type it. */

@@ -42,7 +42,7 @@ public enum Release {
                 Optional.ofNullable(System.getProperty("trireme.release" + suffix))
                         .or(() -> Optional.ofNullable(System.getenv("TRIREME_RELEASE" + suffix)));
         if (named.isPresent()) {
-            return new TriremeScript(Path.of(named.get(), "trireme").toAbsolutePath());
+            return script(Path.of(named.get(), "trireme").toAbsolutePath());
         }
         Path repository = TriremeScript.require().script().getParent();
         Path checkout = repository.resolve("target/release-" + commit);
@@ -62,6 +62,11 @@ public enum Release {
                 build.await(BUILD_LIMIT).requireSuccess();
             }
         }
-        return new TriremeScript(checkout.resolve("trireme"));
+        return script(checkout.resolve("trireme"));
+    }
+
+    /** The releases have no options for servers alone. */
+    private static TriremeScript script(Path launcher) {
+        return new TriremeScript(launcher).with("TRIREME_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1");
     }
 }

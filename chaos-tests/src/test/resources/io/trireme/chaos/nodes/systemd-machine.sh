@@ -89,7 +89,7 @@ boot() {
   # The kernel is the host's, so the machine may not load modules, set the clock or read the kernel's log.
   exec setpriv --bounding-set=-sys_module,-sys_time,-sys_rawio,-syslog,-audit_control,-audit_read,-mac_admin \
     env -i container=trireme-test /usr/lib/systemd/systemd "${options[@]}" \
-    "systemd.setenv=TRIREME_JAVA_OPTIONS=${TRIREME_JAVA_OPTIONS:-}"
+    "systemd.setenv=TRIREME_JAVA_OPTIONS=${TRIREME_JAVA_OPTIONS:-${TRIREME_SERVER_JAVA_OPTIONS:-}}"
 }
 
 case ${5:-} in
