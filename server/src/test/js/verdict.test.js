@@ -110,3 +110,9 @@ test("a leader that gets no work done degrades the cluster", () => {
     });
     assert.match(answer, /^Degraded: The scheduler is stalled\./);
 });
+
+test("an error degrades the cluster, and a warning does not", () => {
+    const answer = (severity) => answers((cluster) => (cluster.problems = [{ severity }]))[0];
+    assert.match(answer("error"), /^Degraded: See the problem below/);
+    assert.match(answer("warning"), /^Healthy/);
+});

@@ -224,11 +224,7 @@ final class ClusterStatusIT {
     }
 
     private void start(String name) throws IOException {
-        var config =
-                cluster.configuration(
-                        name,
-                        "--backup-dir=" + directory.resolve("backups"),
-                        "--backup-interval=5s");
+        var config = cluster.configuration(name, "--backup-dir=" + directory.resolve("backups"));
         servers.put(name, ControlPlane.open(config, InstantSource.system(), new SecureRandom()));
         var admin = cluster.admin();
         var tls = TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());

@@ -73,7 +73,8 @@ final class StatusAdviceIT {
     }
 
     private static void assertOnlyRemedy(String remedy, String status) {
-        assertTrue(status.lines().findFirst().orElseThrow().contains(remedy), status);
+        assertTrue(status.lines().skip(2).findFirst().orElseThrow().contains(remedy), status);
+        assertTrue(status.matches("(?s)(Unavailable|Unknown): .*"), status);
         assertFalse(status.contains("--timeout") || status.contains("--restore"), status);
     }
 
@@ -100,7 +101,8 @@ final class StatusAdviceIT {
             silent.bind(config(1).apiBind().socketAddress());
             String elsewhere = status(1, "--timeout=1s");
             assertTrue(
-                    elsewhere.contains("a longer --timeout") && !elsewhere.contains("set-address"),
+                    elsewhere.contains("status --timeout 60s")
+                            && !elsewhere.contains("set-address"),
                     elsewhere);
 
             Files.createDirectories(config(1).dataDir());

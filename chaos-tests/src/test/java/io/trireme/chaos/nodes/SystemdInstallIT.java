@@ -37,7 +37,7 @@ final class SystemdInstallIT {
     private static final String SECOND = "machine-2";
     private static final String THIRD = "machine-3";
 
-    /** A machine that leaves would keep its backups, if it had run long enough to have one. */
+    /** A machine that leaves would keep its backups. */
     private static final String OPTIONS =
             InstallIT.NO_EVICTION + " --timeout=10m --set=backup-interval=0";
 

@@ -1,5 +1,7 @@
 package io.trireme.deploy.archive;
 
+import io.trireme.deploy.report.Problem;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,6 +41,9 @@ public record ArchiveStatus(
         String recoveryKey,
         List<String> notices,
         List<String> formerArchives) {
+    private static final String STATUS = "trireme backup status";
+    private static final String LIST = "trireme backup list";
+
     /** Twice the time after which an idle cluster uploads that nothing has changed. */
     private static final Duration OFF_SITE_AGE_MAX = Duration.ofMinutes(1);
 
@@ -69,62 +74,63 @@ public record ArchiveStatus(
             Optional<Long> intervalMillis,
             Optional<Boolean> keepsDeletedFiles) {}
 
-    /** What an operator should act on. */
+    /** The messages of this server's problems. */
     public List<String> warnings(String server, Instant now) {
-        var warnings = new ArrayList<>(notices);
-        warn(warnings, "the archive of " + server + " is failing: ", problem);
-        warn(
-                warnings,
+        return problems(server, now).stream().map(Problem::message).toList();
+    }
+
+    List<Problem> problems(String server, Instant now) {
+        var problems = new ArrayList<Problem>();
+        notices.forEach(notice -> problems.add(Problem.warning("archive-notice", notice, LIST)));
+        addFailure(
+                problems, "archive-failing", "the archive of " + server + " is failing: ", problem);
+        addFailure(
+                problems,
+                "rehearsal-failed",
                 "the restore rehearsal of " + server + "'s archive failed: ",
                 rehearsalProblem);
         offSite.filter(OffSite::uploader)
-                .ifPresent(
-                        own -> {
-                            warn(
-                                    warnings,
-                                    server
-                                            + " uploads nothing off site, because its archive is off: ",
-                                    off);
-                            warn(
-                                    warnings,
-                                    "the off-site upload of " + server + " is failing: ",
-                                    own.problem);
-                            warn(
-                                    warnings,
-                                    "the restore rehearsal of the off-site archive failed: ",
-                                    own.rehearsalProblem);
-                            own.newest
-                                    .filter(
-                                            time ->
-                                                    own.problem.isEmpty()
-                                                            && time.plus(OFF_SITE_AGE_MAX)
-                                                                    .plusMillis(
-                                                                            own.intervalMillis
-                                                                                    .orElse(0L))
-                                                                    .isBefore(now))
-                                    .ifPresent(
-                                            time ->
-                                                    warnings.add(
-                                                            "the changes since "
-                                                                    + time
-                                                                    + " are not off site"));
-                            own.newest
-                                    .filter(time -> findAge(time, now).isEmpty())
-                                    .ifPresent(
-                                            time ->
-                                                    warnings.add(
-                                                            "the age of the off-site copy is unknown: %s dates it %s, which is in the future; check the clocks"
-                                                                    .formatted(server, time)));
-                            own.lastGap
-                                    .filter(time -> isRecent(time, now))
-                                    .ifPresent(
-                                            time ->
-                                                    warnings.add(
-                                                            "the off-site archive has a gap that ends at "
-                                                                    + time
-                                                                    + "; see `trireme backup list`"));
-                        });
-        return warnings;
+                .ifPresent(own -> problems.addAll(uploadProblems(server, own, now)));
+        return problems;
+    }
+
+    private List<Problem> uploadProblems(String server, OffSite own, Instant now) {
+        var problems = new ArrayList<Problem>();
+        addFailure(
+                problems,
+                "off-site-failing",
+                server + " uploads nothing off site, because its archive is off: ",
+                off);
+        addFailure(
+                problems,
+                "off-site-failing",
+                "the off-site upload of " + server + " is failing: ",
+                own.problem);
+        addFailure(
+                problems,
+                "rehearsal-failed",
+                "the restore rehearsal of the off-site archive failed: ",
+                own.rehearsalProblem);
+        Instant newest = own.newest.orElse(now);
+        Instant due = newest.plus(OFF_SITE_AGE_MAX).plusMillis(own.intervalMillis.orElse(0L));
+        if (own.problem.isEmpty() && due.isBefore(now)) {
+            problems.add(
+                    Problem.error(
+                            "off-site-behind",
+                            "the changes since " + newest + " are not off site",
+                            STATUS));
+        }
+        if (findAge(newest, now).isEmpty()) {
+            String message =
+                    "the age of the off-site copy is unknown: %s dates it %s, which is in the future; check the clocks"
+                            .formatted(server, newest);
+            problems.add(Problem.warning("clock-skew", message, "timedatectl").on(server));
+        }
+        own.lastGap
+                .filter(time -> isRecent(time, now))
+                .map(time -> "the off-site archive has a gap that ends at " + time)
+                .ifPresent(text -> problems.add(Problem.warning("off-site-gap", text, LIST)));
+        return problems;
     }
 
     /** The age of a time from another clock; empty if one of the two clocks must be wrong. */
@@ -135,18 +141,23 @@ public record ArchiveStatus(
     }
 
     /** A warning if the servers seal with different recovery keys. */
-    public static Optional<String> findKeyMismatch(SortedMap<String, ArchiveStatus> servers) {
+    public static Optional<Problem> findKeyMismatch(SortedMap<String, ArchiveStatus> servers) {
         var keys = new TreeMap<String, String>();
         servers.forEach((name, own) -> keys.put(name, own.recoveryKey));
         keys.values().removeIf(String::isEmpty);
-        return keys.values().stream().distinct().count() < 2
-                ? Optional.empty()
-                : Optional.of(
-                        "the servers have different recovery keys (%s), and a restore may need each; keep them, and run `trireme secrets rotate-recovery-key`"
-                                .formatted(
-                                        keys.entrySet().stream()
-                                                .map(one -> one.getKey() + ": " + one.getValue())
-                                                .collect(Collectors.joining(", "))));
+        if (keys.values().stream().distinct().count() < 2) {
+            return Optional.empty();
+        }
+        String ids =
+                keys.entrySet().stream()
+                        .map(one -> one.getKey() + ": " + one.getValue())
+                        .collect(Collectors.joining(", "));
+        return Optional.of(
+                Problem.warning(
+                        "recovery-keys-differ",
+                        "the servers have different recovery keys (%s); keep them, since a restore may need each"
+                                .formatted(ids),
+                        "trireme secrets rotate-recovery-key"));
     }
 
     /** A time far in the future, from a wrong clock, must not keep a warning until then. */
@@ -170,9 +181,10 @@ public record ArchiveStatus(
         return Stream.of(reasons).filter(text -> !text.isEmpty()).findFirst().orElse("");
     }
 
-    private static void warn(List<String> warnings, String subject, String reason) {
+    private static void addFailure(
+            List<Problem> problems, String id, String subject, String reason) {
         if (!reason.isEmpty()) {
-            warnings.add(subject + reason);
+            problems.add(Problem.error(id, subject + reason, STATUS));
         }
     }
 

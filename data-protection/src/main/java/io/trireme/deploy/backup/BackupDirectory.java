@@ -133,6 +133,18 @@ public final class BackupDirectory {
         }
     }
 
+    /** Deletes this server's backups after a failed installation, unless one is from before it. */
+    public void deleteIfAllSince(Instant start) throws IOException {
+        List<Entry> own = own();
+        if (!own.isEmpty() && !own.getFirst().time().isBefore(start)) {
+            for (Entry backup : own) {
+                Files.deleteIfExists(RestorePoint.secretsFile(backup.file()));
+                Files.deleteIfExists(backup.file());
+            }
+            Files.deleteIfExists(position());
+        }
+    }
+
     private static boolean isSealed(Path backup) {
         return Files.exists(RestorePoint.secretsFile(backup));
     }

@@ -4,11 +4,16 @@ import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.apiserver.metrics.PrometheusText;
 import io.trireme.deploy.config.BackupSettings;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.report.Problem;
+import io.trireme.deploy.report.ServerReports;
+import io.trireme.deploy.report.StatusSource;
 import io.trireme.store.Store;
 import io.trireme.store.ratis.files.DataDisk;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,18 +22,23 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** A server's backup schedule and its metrics. The schedule continues across restarts. */
-public final class ScheduledBackups implements MetricSource, AutoCloseable {
+public final class ScheduledBackups implements MetricSource, StatusSource, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ScheduledBackups.class);
 
-    /** The pause after the server's start and after a failure, unless the interval is shorter. */
+    /** The pause after a restart and after a failure, unless the interval is shorter. */
     private static final Duration PAUSE = Duration.ofMinutes(5);
+
+    /** The first backup may meet an election. Its retries begin with this pause, and double it. */
+    private static final Duration FIRST_RETRY = Duration.ofSeconds(2);
 
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
 
@@ -39,6 +49,7 @@ public final class ScheduledBackups implements MetricSource, AutoCloseable {
     private final InstantSource clock;
     private final AtomicLong failures = new AtomicLong();
     private final ReentrantLock taking = new ReentrantLock();
+    private final CountDownLatch ready = new CountDownLatch(1);
 
     /** A platform thread, since a backup computes for seconds without blocking. */
     private final Thread thread = Thread.ofPlatform().daemon().name("backups").unstarted(this::run);
@@ -87,6 +98,9 @@ public final class ScheduledBackups implements MetricSource, AutoCloseable {
     private void run() {
         try {
             Duration pause = resume();
+            if (pause.isZero()) {
+                pause = takeFirst();
+            }
             while (!closed) {
                 Thread.sleep(pause);
                 pause = backUp();
@@ -96,10 +110,34 @@ public final class ScheduledBackups implements MetricSource, AutoCloseable {
         }
     }
 
-    /** Finds the last backup of an earlier run; returns the time until the next one. */
+    /** Reports that the server is ready, so that a quorum can confirm its first backup. */
+    public void serverIsReady() {
+        ready.countDown();
+    }
+
+    private Duration takeFirst() throws InterruptedException {
+        ready.await();
+        Duration pause = backUp();
+        Duration retry = FIRST_RETRY;
+        while (failing && !closed && retry.compareTo(pause) < 0) {
+            Thread.sleep(retry);
+            retry = retry.multipliedBy(2);
+            pause = backUp();
+        }
+        return pause;
+    }
+
+    /**
+     * Finds the last backup of an earlier run; returns the time until the next one. That is zero
+     * only if there is no backup, so a server that keeps restarting displaces none.
+     */
     Duration resume() {
         try {
-            for (var backup : directory.own()) {
+            var earlier = directory.own();
+            if (earlier.isEmpty()) {
+                return Duration.ZERO;
+            }
+            for (var backup : earlier) {
                 if (!backup.time().isAfter(clock.instant())) {
                     sealed = Files.exists(RestorePoint.secretsFile(backup.file()));
                     lastSuccess = backup.time();
@@ -185,6 +223,41 @@ public final class ScheduledBackups implements MetricSource, AutoCloseable {
     /** Whether the last attempt failed. */
     public boolean isFailing() {
         return failing;
+    }
+
+    @Override
+    public void addToReport(ObjectNode report) {
+        report.withObjectProperty("backups")
+                .put("scheduled", isScheduled())
+                .put("failing", failing)
+                .put("last", findLast().map(Instant::toString).orElse(null));
+    }
+
+    @Override
+    public List<Problem> problems(ServerReports servers) {
+        return problemsOf(servers);
+    }
+
+    /** The problems with the backups of all servers. Pure. */
+    public static List<Problem> problemsOf(ServerReports servers) {
+        var problems = new ArrayList<Problem>();
+        for (var failed : servers.read("/backups/failing", Boolean.class).entrySet()) {
+            if (failed.getValue()) {
+                String message = "the last backup of " + failed.getKey() + " failed";
+                problems.add(
+                        Problem.error("backup-failed", message, Problem.SERVER_LOG)
+                                .on(failed.getKey()));
+            }
+        }
+        var scheduled = servers.read("/backups/scheduled", Boolean.class);
+        if (!scheduled.isEmpty() && !scheduled.containsValue(true)) {
+            problems.add(
+                    Problem.warning(
+                            "backups-off",
+                            "no server takes scheduled backups, which need an interval and a writable backup-dir",
+                            "trireme config set backup-interval=6h"));
+        }
+        return problems;
     }
 
     private Duration shortPause() {

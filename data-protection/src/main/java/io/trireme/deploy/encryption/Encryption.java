@@ -5,6 +5,9 @@ import io.trireme.deploy.config.EncryptionSettings;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.loop.RetryLoop;
 import io.trireme.deploy.pki.EncryptionKey;
+import io.trireme.deploy.report.Problem;
+import io.trireme.deploy.report.ServerReports;
+import io.trireme.deploy.report.StatusSource;
 import io.trireme.store.Consistency;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
@@ -16,11 +19,12 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A server's encryption at rest: the encrypting view of its store, and the loop that rotates. */
-public final class Encryption implements AutoCloseable {
+public final class Encryption implements StatusSource, AutoCloseable {
     /**
      * The prefix of keys that are encrypted and rotated with the Secrets, but that the API does not
      * serve. The rest of such a key has no slash, and its value is a JSON object.
@@ -70,6 +74,18 @@ public final class Encryption implements AutoCloseable {
     /** Why Secrets are stored in plaintext; empty if they are not, or if that is not known yet. */
     public String plaintextReason() {
         return plaintextReason;
+    }
+
+    @Override
+    public List<Problem> problems(ServerReports servers) {
+        String reason = plaintextReason;
+        return reason.isEmpty()
+                ? List.of()
+                : List.of(
+                        Problem.warning(
+                                "secrets-unencrypted",
+                                "Secrets are not encrypted at rest: " + reason,
+                                "trireme secrets status"));
     }
 
     /**

@@ -6,11 +6,13 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.timeline.Position;
 import io.trireme.api.timeline.Relation;
 import io.trireme.apiserver.ApiRequest;
+import io.trireme.deploy.report.Problem;
+import io.trireme.deploy.report.ServerReports;
+import io.trireme.deploy.report.StatusSource;
 import io.trireme.node.task.Deadline;
 
-import tools.jackson.databind.node.ObjectNode;
-
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
@@ -18,14 +20,14 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * The check that this store continues the position in a node's request, and the warnings about
  * nodes that fail it.
  */
-public final class NodePositions {
+public final class NodePositions implements StatusSource {
     /** An agent that keeps away from a server asks it again within seconds. */
     private static final Duration WAITING_RETENTION = Duration.ofSeconds(30);
 
     /** Agents soon follow a rollback, but its writes stay lost. */
     private static final Duration ROLLBACK_RETENTION = Duration.ofDays(1);
 
-    private record Warning(String text, Deadline end) {}
+    private record Warning(Problem problem, Deadline end) {}
 
     private final Timeline timeline;
     private final Map<Relation, Warning> warnings = new ConcurrentSkipListMap<>();
@@ -83,7 +85,12 @@ public final class NodePositions {
     }
 
     private ApiStatusException warn(Relation relation, Duration retention, String text) {
-        warnings.put(relation, new Warning(text, Deadline.in(retention)));
+        // No command is proposed, because the operator must choose which history to keep.
+        Problem problem =
+                relation == Relation.ROLLED_BACK
+                        ? Problem.warning("store-rolled-back", text, "")
+                        : Problem.error("node-other-history", text, "");
+        warnings.put(relation, new Warning(problem, Deadline.in(retention)));
         return rejection(text);
     }
 
@@ -91,10 +98,11 @@ public final class NodePositions {
         return new ApiStatusException(ApiStatus.unavailable(text));
     }
 
-    /** Adds this server's warnings to the cluster's status document. */
-    public void addWarnings(ObjectNode document) {
-        warnings.values().stream()
+    @Override
+    public List<Problem> problems(ServerReports servers) {
+        return warnings.values().stream()
                 .filter(warning -> !warning.end().passed())
-                .forEach(warning -> document.withArray("warnings").add(warning.text()));
+                .map(Warning::problem)
+                .toList();
     }
 }

@@ -12,6 +12,7 @@ import io.trireme.deploy.pki.CaFiles;
 import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.deploy.pki.RecoveryKeys;
+import io.trireme.deploy.report.Problem;
 import io.trireme.store.Bytes;
 import io.trireme.store.Transaction;
 import io.trireme.store.memory.InMemoryStore;
@@ -146,12 +147,13 @@ final class KeyChangeTest {
             Supplier<Optional<String>> warning =
                     () ->
                             ArchiveStatus.findKeyMismatch(
-                                    new TreeMap<>(
-                                            Map.of(
-                                                    "a",
-                                                    a.archive.status(),
-                                                    "b",
-                                                    b.archive.status())));
+                                            new TreeMap<>(
+                                                    Map.of(
+                                                            "a",
+                                                            a.archive.status(),
+                                                            "b",
+                                                            b.archive.status())))
+                                    .map(Problem::text);
             assertEquals(Optional.empty(), warning.get());
 
             RecoveryKey.generate().write(b.recoveryKey());

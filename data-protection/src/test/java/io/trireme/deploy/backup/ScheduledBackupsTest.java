@@ -179,11 +179,34 @@ final class ScheduledBackupsTest {
 
     @Test
     void scheduleContinuesAfterARestart() throws IOException {
-        assertEquals(RETRY, backups(store).resume());
+        assertEquals(Duration.ZERO, backups(store).resume());
         backups(store).backUp();
         now = now.plus(Duration.ofHours(2));
 
         assertEquals(Duration.ofHours(4), backups(store).resume());
+    }
+
+    @Test
+    void restartDisplacesNoBackupWhateverTheClockSays() throws IOException {
+        backups(store).backUp();
+
+        now = now.plus(Duration.ofDays(1));
+        assertEquals(RETRY, backups(store).resume());
+        now = now.minus(Duration.ofDays(2));
+        assertEquals(RETRY, backups(store).resume());
+    }
+
+    @Test
+    void failedInstallationDeletesOnlyTheBackupThatItTook() throws IOException {
+        backups(store, "--cluster-id=earlier").backUp();
+        List<String> earlier = files();
+        backups(store).backUp();
+        var directory = new BackupDirectory(config());
+
+        directory.deleteIfAllSince(now.plusSeconds(1));
+        assertEquals(4, files().size());
+        directory.deleteIfAllSince(now);
+        assertEquals(earlier, files());
     }
 
     @Test

@@ -63,7 +63,7 @@ record ArchiveReport(SortedMap<String, ArchiveStatus> servers) {
     List<String> warnings(Instant now) {
         var warnings = new ArrayList<String>();
         servers.forEach((name, own) -> warnings.addAll(own.warnings(name, now)));
-        ArchiveStatus.findKeyMismatch(servers).ifPresent(warnings::add);
+        ArchiveStatus.findKeyMismatch(servers).ifPresent(one -> warnings.add(one.text()));
         return warnings;
     }
 

@@ -1,12 +1,9 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.cluster.LocalStatus;
-import io.trireme.deploy.install.InstalledServices;
-import io.trireme.deploy.install.LocalProblems;
 import io.trireme.deploy.install.MachineFiles;
 import io.trireme.deploy.status.ClusterStatus;
 import io.trireme.deploy.status.LocalNodeStatus;
-import io.trireme.deploy.status.RecoveryAdvice;
 import io.trireme.deploy.status.StatusReader;
 import io.trireme.deploy.status.StatusTable;
 
@@ -18,18 +15,18 @@ import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 
-/** Shows who leads what; exit code 0 if the cluster is healthy and all local nodes run, else 1. */
+/** Shows the health; exit code 0 if the control plane works and all local nodes run, else 1. */
 @Command(
         name = "status",
         description = {
-            "Shows the leaders, and each server's readiness, replication lag and version.",
+            "Shows whether the cluster is healthy, what it survives, and its HA level.",
+            "Each problem follows with a command that fixes it, and then the servers and leaders.",
             "Servers respond from memory, so this works without a quorum; the output then shows",
             "how old the data is. Exits with 1 when a server is not ready or unhealthy, a",
             "leader is stalled, or a process of a local cluster's real node is down."
@@ -51,35 +48,15 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        var clock = InstantSource.system();
-        var out = spec.commandLine().getOut();
+
         try (var reader = cluster.statusReader(timeout.orElse(defaultTimeout()))) {
             while (true) {
                 ClusterStatus status = reader.readWithAvailability();
-                List<String> obstacles = List.of();
-                if (!cluster.isRemote() && cluster.server().isPresent()) {
-                    var local = new LocalProblems(cluster.server().get());
-                    status = status.withWarnings(local.warnings(clock.instant()));
-                    obstacles = local.obstacles(status);
-                }
                 List<LocalNodeStatus> nodes =
                         !cluster.isRemote() && cluster.server().isEmpty()
                                 ? LocalStatus.nodes(cluster.local())
                                 : List.of();
-                out.println(
-                        output.isJson()
-                                ? status.withWarnings(obstacles).toJson(clock.instant(), nodes)
-                                : StatusTable.of(status, clock.instant(), obstacles));
-                if (!output.isJson() && !nodes.isEmpty()) {
-                    out.println(StatusTable.ofNodes(nodes, cluster.local().folder()));
-                }
-                if (!output.isJson()
-                        && obstacles.isEmpty()
-                        && !cluster.isRemote()
-                        && cluster.serverFile().isPresent()) {
-                    advise(status, cluster.serverFile().get());
-                }
-                out.flush();
+                print(status, nodes);
                 if (!watch) {
                     return status.isHealthy() && nodes.stream().allMatch(LocalNodeStatus::running)
                             ? 0
@@ -103,18 +80,36 @@ public final class StatusCommand implements Callable<Integer> {
                         DEFAULT_TIMEOUT_MAX.toMillis()));
     }
 
-    private void advise(ClusterStatus status, Path file) throws IOException, InterruptedException {
-        Optional<String> advice =
-                RecoveryAdvice.find(status, cluster.server().orElseThrow().name());
+    private void print(ClusterStatus status, List<LocalNodeStatus> nodes)
+            throws IOException, InterruptedException {
+        Instant now = InstantSource.system().instant();
+        StatusFindings findings = findings(status);
         var out = spec.commandLine().getOut();
-        if (advice.isPresent() && MachineFiles.SYSTEM.isInstalledServer(file)) {
-            new InstalledServices(MachineFiles.SYSTEM)
-                    .findServerExit()
-                    .ifPresent(
-                            error ->
-                                    out.println(
-                                            "This machine's server has exited: " + error + "\n"));
+        if (output.isJson()) {
+            out.println(
+                    findings.diagnosis()
+                            .toJson(now, nodes)
+                            .put("recoveryAdvice", findings.advice().orElse(null))
+                            .toPrettyString());
+        } else {
+            out.println(StatusTable.of(findings.diagnosis(), findings.advice().orElse(""), now));
+            if (!nodes.isEmpty()) {
+                out.println(StatusTable.ofNodes(nodes));
+            }
         }
-        advice.ifPresent(out::print);
+        out.flush();
+    }
+
+    private StatusFindings findings(ClusterStatus status) throws IOException, InterruptedException {
+        if (cluster.isRemote()) {
+            return StatusFindings.ofRemote(status, cluster::hint);
+        }
+        var server = cluster.server();
+        if (server.isEmpty()) {
+            return StatusFindings.ofLocal(status, cluster.local());
+        }
+        boolean installed =
+                MachineFiles.SYSTEM.isInstalledServer(cluster.serverFile().orElseThrow());
+        return StatusFindings.onServer(status, server.get(), installed, cluster::hint);
     }
 }

@@ -13,6 +13,7 @@ import io.trireme.deploy.config.PathKeys;
 import io.trireme.deploy.config.ShellText;
 import io.trireme.deploy.localnodes.ContainerdCluster;
 import io.trireme.deploy.localnodes.Prerequisites;
+import io.trireme.deploy.status.Diagnosis;
 import io.trireme.deploy.status.StatusReader;
 import io.trireme.deploy.status.StatusTable;
 
@@ -164,6 +165,7 @@ public final class UpCommand implements Callable<Integer> {
         var clock = InstantSource.system();
         var cluster = start(clock, out);
         var tls = tls(cluster);
+        Diagnosis diagnosis;
         try (var reader = LocalStatus.reader(cluster, tls, StatusReader.TIMEOUT)) {
             var readiness = new ClusterReadiness(cluster, reader, tls);
             if (cluster.layout().hasRealNodes()) {
@@ -176,7 +178,8 @@ public final class UpCommand implements Callable<Integer> {
             readiness.await(Duration.ofSeconds(waitSeconds), (what, how) -> line(out, what, how));
             double seconds = (System.nanoTime() - startNanos) / 1e9;
             out.printf("%nReady in %.1f s.%n%n", seconds);
-            out.println(StatusTable.of(readiness.lastStatus(), clock.instant()));
+            diagnosis = Diagnosis.afterStart(reader).map(one -> LocalStatus.adapt(one, cluster));
+            out.println(StatusTable.details(diagnosis.status(), clock.instant()));
         }
         out.println("Next:");
         out.println("  export KUBECONFIG=" + ShellText.quoted(cluster.kubeconfig().toString()));
@@ -184,6 +187,7 @@ public final class UpCommand implements Callable<Integer> {
         String dir =
                 options.named().map(one -> " --dir " + ShellText.quoted(one.toString())).orElse("");
         out.println("  " + CommandHint.of("console" + dir));
+        out.println("\n" + diagnosis.problemText() + diagnosis.summary());
     }
 
     private void join(String server, PrintWriter out) throws IOException, InterruptedException {

@@ -19,7 +19,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 import javax.net.ssl.SSLContext;
@@ -40,7 +39,6 @@ public final class ClusterReadiness {
     private final SSLContext tls;
     private final long start = System.nanoTime();
     private final Set<String> told = new HashSet<>();
-    private ClusterStatus last = new ClusterStatus(List.of(), new TreeMap<>());
 
     public ClusterReadiness(LocalCluster cluster, StatusReader reader, SSLContext tls) {
         this.cluster = cluster;
@@ -117,7 +115,7 @@ public final class ClusterReadiness {
     private String missingOfControlPlane(BiConsumer<String, String> progress)
             throws IOException, InterruptedException {
         ClusterStatus status = reader.read();
-        last = status;
+
         String missing = "";
         for (ServerStatus server : status.servers()) {
             Optional<String> problem = status.findProblem(server);
@@ -218,10 +216,5 @@ public final class ClusterReadiness {
                                 + CommandHint.of("down", cluster.folder()));
             }
         }
-    }
-
-    /** What {@link #await} saw last. */
-    public ClusterStatus lastStatus() {
-        return last;
     }
 }

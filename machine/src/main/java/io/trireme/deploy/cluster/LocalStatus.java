@@ -4,6 +4,7 @@ import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.admin.ServerDiscovery.Server;
 import io.trireme.deploy.cluster.ClusterLayout.Member;
 import io.trireme.deploy.config.CommandHint;
+import io.trireme.deploy.report.Problem;
 import io.trireme.deploy.status.LocalNodeStatus;
 import io.trireme.deploy.status.StatusReader;
 
@@ -27,10 +28,7 @@ public final class LocalStatus {
         var servers = new ArrayList<Server>();
         for (Member member : cluster.layout().servers()) {
             Optional<Long> pid = findPid(cluster, member.name());
-            String down =
-                    pid.isEmpty()
-                            ? "no process; start it with: " + CommandHint.of("up", cluster.folder())
-                            : "";
+            String down = pid.isEmpty() ? "no process" : "";
             var endpoint = Endpoint.of(List.of(member.api().url()), admin);
             servers.add(new Server(member.name(), member.api(), endpoint, pid, down));
         }
@@ -52,6 +50,32 @@ public final class LocalStatus {
             }
         }
         return nodes;
+    }
+
+    /** The stopped processes other than servers, such as the balancer. */
+    public static List<Problem> problems(LocalCluster cluster) throws IOException {
+        var names = new ArrayList<>(cluster.processes().names());
+        cluster.layout().servers().forEach(server -> names.remove(server.name()));
+        var problems = new ArrayList<Problem>();
+        for (String name : names) {
+            if (findPid(cluster, name).isEmpty()) {
+                problems.add(Problem.error("process-down", name + ": no process", "trireme up"));
+            }
+        }
+        return problems;
+    }
+
+    /** Rewrites a problem's command for a local cluster, which has one machine and no systemd. */
+    public static Problem adapt(Problem problem, LocalCluster cluster) {
+        String command = problem.command().replaceFirst("^sudo ", "");
+        if (problem.command().equals(Problem.SERVER_LOG)) {
+            command = "trireme logs " + problem.machine();
+        } else if (command.startsWith("systemctl ")) {
+            command = "trireme up";
+        }
+        String sudo = cluster.layout().hasRealNodes() ? "sudo " : "";
+        return problem.withCommand(command)
+                .withHint(arguments -> sudo + CommandHint.of(arguments, cluster.folder()));
     }
 
     private static Optional<Long> findPid(LocalCluster cluster, String process) throws IOException {

@@ -9,6 +9,7 @@ import io.trireme.deploy.pki.CertificateRenewal;
 import io.trireme.deploy.pki.Issued;
 import io.trireme.deploy.recovery.Founding;
 import io.trireme.deploy.recovery.StoreReplacement;
+import io.trireme.deploy.report.Problem;
 import io.trireme.deploy.status.ClusterStatus;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
@@ -27,20 +28,33 @@ import java.util.Optional;
 /** The problems that a server's own machine shows, also while the server does not respond. */
 public record LocalProblems(ServerConfig server) {
     /** The reasons why the server cannot work on this machine, each with its remedy. */
-    public List<String> obstacles(ClusterStatus status) throws IOException {
+    public List<Problem> obstacles(ClusterStatus status) throws IOException {
         if (new StoreReplacement(server).isUnfinished()) {
             return List.of(
-                    "the recovery of %s was interrupted; run `sudo trireme recover` again, with the same options"
-                            .formatted(server.name()));
+                    Problem.error(
+                                    "recovery-interrupted",
+                                    "the recovery of %s was interrupted; repeat it with the same options"
+                                            .formatted(server.name()),
+                                    "sudo trireme recover")
+                            .on(server.name()));
         }
-        var obstacles = new ArrayList<String>();
+        var obstacles = new ArrayList<Problem>();
         if (server.dataDir().equals(MachineFiles.SYSTEM.store())) {
-            MachineFiles.SYSTEM.findLinkProblem().ifPresent(obstacles::add);
+            MachineFiles.SYSTEM
+                    .findLinkProblem()
+                    .ifPresent(
+                            text ->
+                                    obstacles.add(
+                                            Problem.error("data-directory-linked", text, "")));
         }
         if (!receivesData(status) && lacksStore() && new Founding(server).hasHappened()) {
             obstacles.add(
-                    "%s has run before, but %s has no store; mount its disk, and restart the server (`sudo systemctl restart trireme-server`). If the disk is lost for good, `sudo trireme recover --dry-run` names the next step"
-                            .formatted(server.name(), server.dataDir()));
+                    Problem.error(
+                                    "store-missing",
+                                    "%s has run before, but %s has no store; mount its disk, and restart the server. If the disk is lost for good, `sudo trireme recover --dry-run` names the next step"
+                                            .formatted(server.name(), server.dataDir()),
+                                    "sudo systemctl restart trireme-server")
+                            .on(server.name()));
         }
         // Without the directory, this may be the configuration of another machine.
         if (Files.exists(server.dataDir())) {
@@ -48,7 +62,11 @@ public record LocalProblems(ServerConfig server) {
                     status.hasQuorum() || status.servers().size() == 1
                             ? ""
                             : ". If the other servers have moved too, or are lost, run `sudo trireme recover --address NEW_ADDRESS` on one server instead";
-            findLostAddress().ifPresent(problem -> obstacles.add(problem + allMoved));
+            findLostAddress()
+                    .ifPresent(
+                            problem ->
+                                    obstacles.add(
+                                            Problem.error("address-lost", problem + allMoved, "")));
         }
         return obstacles;
     }

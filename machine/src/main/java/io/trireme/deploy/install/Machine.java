@@ -10,6 +10,7 @@ import io.trireme.client.ApiClientException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.deploy.admin.RejectedException;
+import io.trireme.deploy.backup.BackupDirectory;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.ClusterTokens;
 import io.trireme.deploy.join.JoinClient;
@@ -436,6 +437,7 @@ public final class Machine implements AutoCloseable {
             throws IOException, InterruptedException {
         boolean isNew = record.isNew(files);
         boolean hadBackups = Files.exists(files.backups());
+        Instant start = now();
         boolean hadAuditLog = MachineFiles.hasContent(files.audit());
         record.write(files);
         try {
@@ -455,7 +457,12 @@ public final class Machine implements AutoCloseable {
                                         + Files.move(files.audit(), aside)
                                         + ".");
                     }
+                    Optional<ServerConfig> server = hadBackups ? findServer() : Optional.empty();
                     wipe(false, Optional.empty());
+                    // Its first backup would be the newest one there, and may have lost its key.
+                    if (server.isPresent()) {
+                        new BackupDirectory(server.get()).deleteIfAllSince(start);
+                    }
                     if (!hadBackups) {
                         MachineFiles.delete(files.backups());
                         MachineFiles.deleteIfEmpty(files.serverState());

@@ -12,6 +12,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Services as systemd units. A tarball's units are copied to /etc; the .deb brings its own. */
@@ -197,14 +198,16 @@ final class SystemdServices implements Services {
 
     @Override
     public Optional<String> findExitMessage(Service service) throws InterruptedException {
-        if (!run("systemctl", "show", "--property=Result", service.unit()).contains("exit-code")) {
+        var state = run("systemctl", "show", "--property=Result,InvocationID", service.unit());
+        var invocation = Pattern.compile("InvocationID=(\\w+)").matcher(state);
+        if (!state.contains("Result=exit-code") || !invocation.find()) {
             return Optional.empty();
         }
+        // Read only the last run: an earlier one may have failed for another reason.
         return Services.findLastError(
                 run(
                         "journalctl",
-                        "--unit",
-                        service.unit(),
+                        "_SYSTEMD_INVOCATION_ID=" + invocation.group(1),
                         "--lines",
                         "500",
                         "--output",

@@ -15,6 +15,9 @@ import io.trireme.deploy.addons.Change.Action;
 import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.loop.RetryLoop;
+import io.trireme.deploy.report.Problem;
+import io.trireme.deploy.report.ServerReports;
+import io.trireme.deploy.report.StatusSource;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.Consistency;
 import io.trireme.store.Revision;
@@ -22,8 +25,6 @@ import io.trireme.store.Store;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -36,7 +37,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** The add-ons of one server: any server plans, stores and lists them, and the leader applies. */
-public final class Addons {
+public final class Addons implements StatusSource {
     private static final Logger log = LoggerFactory.getLogger(Addons.class);
 
     private static final int ADDONS_MAX = 100;
@@ -99,12 +100,12 @@ public final class Addons {
         return POLL;
     }
 
-    /** Adds the failed add-ons to the cluster's status, which is not only for administrators. */
-    public void addWarnings(ObjectNode cluster) {
-        for (String name : failed) {
-            cluster.withArrayProperty("warnings")
-                    .add("the add-on " + name + " has failed; see `trireme addon list`");
-        }
+    @Override
+    public List<Problem> problems(ServerReports servers) {
+        return failed.stream()
+                .map(name -> "the add-on " + name + " has failed")
+                .map(text -> Problem.error("addon-failed", text, "trireme addon list"))
+                .toList();
     }
 
     /** Linearizable. */

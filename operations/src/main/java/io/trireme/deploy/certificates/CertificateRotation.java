@@ -3,11 +3,17 @@ package io.trireme.deploy.certificates;
 import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.pki.CertificateAuthority;
 import io.trireme.deploy.pki.CertificateRenewal;
 import io.trireme.deploy.pki.Issued;
+import io.trireme.deploy.report.Problem;
+import io.trireme.deploy.report.ServerReports;
+import io.trireme.deploy.report.StatusSource;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** Renews a server's certificates when they are due, and loads files that have changed. */
-public final class CertificateRotation implements AutoCloseable {
+public final class CertificateRotation implements StatusSource, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CertificateRotation.class);
     private static final Duration POLL = Duration.ofSeconds(5);
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
@@ -122,14 +128,38 @@ public final class CertificateRotation implements AutoCloseable {
         return expiry;
     }
 
-    /** The earliest expiry among the certificates in use, those of the CAs included. */
-    public Optional<Instant> findExpiry() {
-        return expiry.findEarliest();
+    @Override
+    public void addToReport(ObjectNode report) {
+        report.putObject("certificates")
+                .put("expire", expiry.findEarliest().map(Instant::toString).orElse(null))
+                .put("renewable", renewable);
     }
 
-    /** Whether this server could renew all of its certificates at the last check. */
-    public boolean isRenewable() {
-        return renewable;
+    @Override
+    public List<Problem> problems(ServerReports servers) {
+        return problemsOf(servers);
+    }
+
+    /** The certificates of all servers that have expired, or will soon. Pure. */
+    public static List<Problem> problemsOf(ServerReports servers) {
+        var problems = new ArrayList<Problem>();
+        String command = "sudo trireme certificates status";
+        for (var earliest : servers.read("/certificates/expire", Instant.class).entrySet()) {
+            String subject = "a certificate of " + earliest.getKey();
+            Instant end = earliest.getValue();
+            if (end.isBefore(servers.now().plus(CertificateAuthority.RENEWAL_LEAD))) {
+                Problem problem =
+                        end.isAfter(servers.now())
+                                ? Problem.warning(
+                                        "certificate-expiring",
+                                        subject + " expires at " + end,
+                                        command)
+                                : Problem.error(
+                                        "certificate-expired", subject + " has expired", command);
+                problems.add(problem.on(earliest.getKey()));
+            }
+        }
+        return problems;
     }
 
     private boolean checkRenewable() {

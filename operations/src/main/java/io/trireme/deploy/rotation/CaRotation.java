@@ -26,10 +26,12 @@ import io.trireme.deploy.operations.Plan;
 import io.trireme.deploy.operations.Task;
 import io.trireme.deploy.pki.CaBundle;
 import io.trireme.deploy.pki.KeyArchive;
+import io.trireme.deploy.report.Problem;
+import io.trireme.deploy.report.ServerReports;
+import io.trireme.deploy.report.StatusSource;
 import io.trireme.store.Store;
 
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.security.cert.X509Certificate;
@@ -41,7 +43,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /** One server's part in CA rotations: the kind of operation, its routes and its status. */
-public final class CaRotation implements OperationKind, OperationLoops.Observer {
+public final class CaRotation implements StatusSource, OperationKind, OperationLoops.Observer {
     private static final int PODS_MAX = 200;
     private static final int NAMED_MAX = 10;
 
@@ -220,17 +222,20 @@ public final class CaRotation implements OperationKind, OperationLoops.Observer 
                         parts.clock().instant());
     }
 
-    /** Adds a warning to the cluster's status while a rotation awaits its finish. */
-    public void describe(ObjectNode document) {
-        if (action.isEmpty()) {
-            findPending()
-                    .ifPresent(
-                            pending ->
-                                    document.withArrayProperty("warnings")
-                                            .add(
-                                                    "the old CAs are still trusted since the rotation of %s; run `trireme certificates rotate-ca --finish`"
-                                                            .formatted(pending.since())));
+    @Override
+    public List<Problem> problems(ServerReports servers) {
+        if (!action.isEmpty()) {
+            return List.of();
         }
+        return findPending().stream()
+                .map(one -> "the old CAs are still trusted since the rotation of " + one.since())
+                .map(
+                        text ->
+                                Problem.warning(
+                                        "ca-rotation-unfinished",
+                                        text,
+                                        "trireme certificates rotate-ca --finish"))
+                .toList();
     }
 
     /** Serves the report, and keeps servers from joining with the keys of half a rotation. */

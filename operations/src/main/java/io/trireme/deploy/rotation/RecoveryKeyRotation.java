@@ -9,12 +9,14 @@ import io.trireme.deploy.operations.OperationLoops;
 import io.trireme.deploy.operations.Plan;
 import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.deploy.pki.RecoveryKeys;
-
-import tools.jackson.databind.node.ObjectNode;
+import io.trireme.deploy.report.Problem;
+import io.trireme.deploy.report.ServerReports;
+import io.trireme.deploy.report.StatusSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -22,7 +24,8 @@ import java.util.Optional;
  * One server's part in replacing the recovery key. The new key travels in the envelopes of a CA
  * rotation, so nothing that the old key opens reveals it.
  */
-public final class RecoveryKeyRotation implements OperationKind, OperationLoops.Observer {
+public final class RecoveryKeyRotation
+        implements StatusSource, OperationKind, OperationLoops.Observer {
     public static final String KIND = "rotate-recovery-key";
 
     private final Path pkiDir;
@@ -94,14 +97,17 @@ public final class RecoveryKeyRotation implements OperationKind, OperationLoops.
         }
     }
 
-    /** Adds a warning to the cluster's status while a replaced key seals again. */
-    public void describe(ObjectNode document) {
-        retiredInUse.ifPresent(
-                id ->
-                        document.withArrayProperty("warnings")
-                                .add(
-                                        "a restore brought back the recovery key %s, which had been replaced and may have leaked; run `trireme secrets rotate-recovery-key`"
-                                                .formatted(id)));
+    @Override
+    public List<Problem> problems(ServerReports servers) {
+        return retiredInUse.stream()
+                .map(
+                        id ->
+                                Problem.warning(
+                                        "recovery-key-retired",
+                                        "a restore brought back the recovery key %s, which had been replaced and may have leaked"
+                                                .formatted(id),
+                                        "trireme secrets rotate-recovery-key"))
+                .toList();
     }
 
     /** Keeps servers from joining with the old key. */

@@ -3,6 +3,7 @@ package io.trireme.deploy.settings;
 import io.trireme.deploy.config.ConfigKeys;
 import io.trireme.deploy.config.SettingValue;
 import io.trireme.deploy.config.SettingsReport;
+import io.trireme.deploy.report.Problem;
 
 import tools.jackson.databind.json.JsonMapper;
 
@@ -59,13 +60,21 @@ public record SettingsView(
     }
 
     /** For the cluster's status. */
-    public List<String> warnings() {
-        var warnings = new ArrayList<>(problems());
+    public List<Problem> warnings() {
+        var warnings = new ArrayList<Problem>();
+        String command = "trireme config diff";
+        problems()
+                .forEach(
+                        text ->
+                                warnings.add(
+                                        Problem.warning("settings-not-applied", text, command)));
         List<String> differing = differing();
         if (!differing.isEmpty()) {
             warnings.add(
-                    "the servers differ in %s; run `trireme config diff`"
-                            .formatted(String.join(", ", differing)));
+                    Problem.warning(
+                            "settings-differ",
+                            "the servers differ in " + String.join(", ", differing),
+                            command));
         }
         return warnings;
     }

@@ -1,97 +1,166 @@
 package io.trireme.deploy.status;
 
+import io.trireme.deploy.report.Problem;
+
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The part of {@code /trireme/v1/cluster} that {@code trireme status} shows.
+ * The command's view of {@code /trireme/v1/cluster}, from a server of any release.
  *
- * @param next what the next level needs
- * @param offSite the time and age of the newest off-site change; empty without {@code archive-url}
+ * @param cluster a missing node if no server has sent it
+ * @param problems those that the server has reported
  */
-public record Availability(
-        Optional<Integer> failuresTolerated,
-        Optional<Integer> level,
-        Optional<String> next,
-        List<String> warnings,
-        Optional<JsonNode> offSite,
-        Optional<JsonNode> operation) {
-    public Availability(
-            Optional<Integer> failuresTolerated,
-            Optional<Integer> level,
-            Optional<String> next,
-            List<String> warnings) {
-        this(failuresTolerated, level, next, warnings, Optional.empty(), Optional.empty());
-    }
-
-    static Availability unknown(List<String> warnings) {
-        return new Availability(Optional.empty(), Optional.empty(), Optional.empty(), warnings);
+public record Availability(JsonNode cluster, List<Problem> problems) {
+    static Availability unknown(List<String> reasons) {
+        return new Availability(
+                MissingNode.getInstance(),
+                reasons.stream()
+                        .map(
+                                text ->
+                                        Problem.warning(
+                                                "status-incomplete", text, ServerProblems.RETRY))
+                        .toList());
     }
 
     static Availability of(JsonNode cluster) {
-        return new Availability(
-                Optional.of(cluster.requiredAt("/quorum/failuresTolerated").asInt()),
-                Optional.of(cluster.requiredAt("/level/reached").asInt()),
-                Optional.of(cluster.at("/level/next"))
-                        .filter(JsonNode::isString)
-                        .map(JsonNode::asString),
-                cluster.path("warnings").valueStream().map(JsonNode::asString).toList(),
-                Optional.of(cluster.at("/backup/offSite"))
-                        .filter(copy -> copy.path("enabled").asBoolean(false)),
-                Optional.of(cluster.path("operation")).filter(JsonNode::isObject));
+        var problems = new ArrayList<Problem>();
+        cluster.path("problems")
+                .forEach(one -> problems.add(ReportExchange.fromTree(one, Problem.class)));
+        // Servers up to 0.3.0 send only texts, and none about nodes that are not Ready.
+        if (!cluster.has("problems")) {
+            int total = cluster.at("/nodes/total").asInt(0);
+            int ready = cluster.at("/nodes/ready").asInt(0);
+            if (ready < total) {
+                problems.add(NodeCounts.notReadyCount(total, ready));
+            }
+            cluster.path("warnings")
+                    .forEach(
+                            text ->
+                                    problems.add(
+                                            Problem.warning("unclassified", text.asString(), "")));
+        }
+        return new Availability(cluster, problems);
     }
 
-    Availability withWarnings(List<String> more) {
-        return new Availability(
-                failuresTolerated,
-                level,
-                next,
-                Stream.concat(more.stream(), warnings.stream()).toList(),
-                offSite,
-                operation);
+    Optional<Integer> failuresTolerated() {
+        return findNumber("/quorum/failuresTolerated");
+    }
+
+    Optional<Integer> level() {
+        return findNumber("/level/reached");
+    }
+
+    int voters() {
+        return findNumber("/quorum/voters").orElse(0);
+    }
+
+    int healthyVoters() {
+        return findNumber("/quorum/healthy").orElse(0);
+    }
+
+    boolean isLearner(String server) {
+        return cluster.path("servers")
+                .valueStream()
+                .anyMatch(
+                        one ->
+                                one.path("name").asString("").equals(server)
+                                        && !one.path("voter").asBoolean(true));
+    }
+
+    /** Whether the reporting server cannot reach any of the servers that gave no status either. */
+    public boolean confirmsLosses(List<ServerStatus> servers) {
+        var lost =
+                cluster.path("servers")
+                        .valueStream()
+                        .filter(one -> !one.path("reachable").asBoolean(true))
+                        .map(one -> one.path("name").asString(""))
+                        .toList();
+        return servers.stream()
+                .allMatch(one -> one.raft().isPresent() || lost.contains(one.name()));
+    }
+
+    /** The reachable servers by their release. */
+    SortedMap<String, List<String>> releases() {
+        var releases = new TreeMap<String, List<String>>();
+        for (JsonNode server : cluster.path("servers")) {
+            if (server.path("reachable").asBoolean(false) && server.hasNonNull("release")) {
+                releases.computeIfAbsent(server.path("release").asString(), _ -> new ArrayList<>())
+                        .add(server.path("name").asString());
+            }
+        }
+        return releases;
+    }
+
+    boolean hasActiveOperation() {
+        return cluster.at("/operation/active").asBoolean(false);
+    }
+
+    boolean reports(String problemId) {
+        return problems.stream().anyMatch(problem -> problem.id().equals(problemId));
+    }
+
+    /** A server that sends no problems is too old to take its first backup at once. */
+    boolean isFirstBackupPending() {
+        return cluster.has("problems")
+                && cluster.at("/backup/scheduled").asBoolean(false)
+                && !cluster.path("backup").hasNonNull("last")
+                && !reports("backup-failed");
+    }
+
+    private Optional<Integer> findNumber(String pointer) {
+        return Optional.of(cluster.at(pointer)).filter(JsonNode::isNumber).map(JsonNode::asInt);
+    }
+
+    private Optional<String> next() {
+        return Optional.of(cluster.at("/level/next"))
+                .filter(JsonNode::isString)
+                .map(JsonNode::asString);
+    }
+
+    private Optional<JsonNode> offSite() {
+        return Optional.of(cluster.at("/backup/offSite"))
+                .filter(copy -> copy.path("enabled").asBoolean(false));
     }
 
     /** The lines below the tables. */
     List<String> notes() {
         var notes = new ArrayList<String>();
-        failuresTolerated.ifPresent(count -> notes.add("server failures tolerated: " + count));
-        level.ifPresent(
-                reached ->
-                        notes.add(
-                                "HA level "
-                                        + reached
-                                        + next.map(needs -> ". " + needs).orElse("")));
-        offSite.map(copy -> copy.path("ageSeconds"))
-                .ifPresent(
-                        age ->
-                                notes.add(
-                                        "newest off-site change: "
-                                                + (age.isNumber()
-                                                        ? Math.round(age.asDouble()) + " s ago"
-                                                        : offSite.get().hasNonNull("last")
-                                                                ? "unknown"
-                                                                : "none")));
-        operation
-                .filter(one -> one.path("active").asBoolean(false))
-                .ifPresent(
-                        one ->
-                                notes.add(
-                                        "operation in progress: " + one.path("text").asString("")));
-        warnings.forEach(warning -> notes.add("warning: " + warning));
+        offSite().ifPresent(copy -> notes.add("newest off-site change: " + age(copy)));
+        if (hasActiveOperation()) {
+            notes.add("operation in progress: " + cluster.at("/operation/text").asString(""));
+        }
+        next().ifPresent(notes::add);
         return notes;
     }
 
+    private static String age(JsonNode copy) {
+        if (copy.path("ageSeconds").isNumber()) {
+            return Math.round(copy.path("ageSeconds").asDouble()) + " s ago";
+        }
+        return copy.hasNonNull("last") ? "unknown" : "none";
+    }
+
     void putInto(ObjectNode document) {
-        document.put("failuresTolerated", failuresTolerated.orElse(null))
-                .put("level", level.orElse(null))
-                .put("nextLevelNeeds", next.orElse(null));
-        offSite.ifPresent(copy -> document.set("offSite", copy));
-        operation.ifPresent(one -> document.set("operation", one));
-        warnings.forEach(document.putArray("warnings")::add);
+        document.put("failuresTolerated", failuresTolerated().orElse(null))
+                .put("level", level().orElse(null))
+                .put("nextLevelNeeds", next().orElse(null));
+        offSite().ifPresent(copy -> document.set("offSite", copy));
+        if (cluster.path("operation").isObject()) {
+            document.set("operation", cluster.path("operation"));
+        }
+        problems.stream().map(Problem::text).forEach(document.putArray("warnings")::add);
+    }
+
+    Availability withProblems(List<Problem> more) {
+        return new Availability(cluster, Stream.concat(more.stream(), problems.stream()).toList());
     }
 }

@@ -1,22 +1,27 @@
 package io.trireme.deploy.status;
 
-import io.trireme.deploy.archive.ArchiveStatus;
+import io.trireme.deploy.report.Problem;
+import io.trireme.deploy.report.ServerReports;
+import io.trireme.deploy.report.StatusSource;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.Members.Member;
+import io.trireme.store.StoreException;
 import io.trireme.store.StoreSpace;
 
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * {@code /trireme/v1/cluster}, as {@code trireme-openapi.json} describes it. Pure.
+ * {@code /trireme/v1/cluster}, as {@code trireme-openapi.json} describes it.
  *
  * @param nodeLoss what level 5 needs of the workloads
  * @param elected when the Raft leader's term began, if that is known
@@ -32,7 +37,7 @@ record ClusterDocument(
         Function<Member, Optional<String>> apiUrls) {
     private static final String FIRST_RELEASE = "0.1.0";
 
-    ObjectNode toJson() {
+    ObjectNode toJson(List<StatusSource> sources) {
         ObjectNode root = JsonNodeFactory.instance.objectNode();
         root.put("server", view.self())
                 .put("time", view.time().toString())
@@ -59,11 +64,31 @@ record ClusterDocument(
                 .put("real", nodes.real());
         writes(root.putObject("writes"));
         level(root.putObject("level"));
-        ArrayNode warnings = root.putArray("warnings");
         root.putNull("operation");
-        ClusterWarnings.of(view, space).forEach(warnings::add);
-        nodes.warnings().forEach(warnings::add);
+        var problems = new ArrayList<>(nodes.problems());
+        problems.addAll(StoreProblems.of(view, space));
+        problems.addAll(addFeatures(root, sources));
+        root.set("problems", ServerReports.JSON.valueToTree(problems));
+        problems.stream().map(Problem::text).forEach(root.putArray("warnings")::add);
         return root;
+    }
+
+    /** Returns the features' problems. One that cannot be read does not hide the others. */
+    private List<Problem> addFeatures(ObjectNode root, List<StatusSource> sources) {
+        ServerReports reports = view.reports();
+        var problems = new ArrayList<Problem>();
+        for (StatusSource source : sources) {
+            try {
+                source.addToCluster(root, reports);
+                problems.addAll(source.problems(reports));
+            } catch (StoreException | JacksonException e) {
+                String message = "a part of the status cannot be read: " + e.getMessage();
+                problems.add(
+                        Problem.error("status-incomplete", message, Problem.SERVER_LOG)
+                                .on(view.self()));
+            }
+        }
+        return problems.stream().distinct().toList();
     }
 
     private void server(ObjectNode into, ServerView server) {
@@ -148,28 +173,6 @@ record ClusterDocument(
                                 .anyMatch(one -> one.backups().scheduled()))
                 .put("last", text(newest.flatMap(ClusterDocument::lastBackup)))
                 .put("server", newest.map(ServerView::name).orElse(null));
-        List<ArchiveStatus.OffSite> offSite =
-                view.servers().stream()
-                        .flatMap(server -> server.details().stream())
-                        .flatMap(
-                                one ->
-                                        one
-                                                .backups()
-                                                .archive()
-                                                .flatMap(ArchiveStatus::offSite)
-                                                .stream())
-                        .toList();
-        Optional<Instant> time =
-                offSite.stream()
-                        .flatMap(one -> one.newest().stream())
-                        .max(Comparator.naturalOrder());
-        into.putObject("offSite")
-                .put("enabled", !offSite.isEmpty())
-                .put("last", text(time))
-                .put(
-                        "ageSeconds",
-                        Times.seconds(
-                                time.flatMap(last -> ArchiveStatus.findAge(last, view.time()))));
     }
 
     private void writes(ObjectNode into) {

@@ -3,15 +3,13 @@ package io.trireme.deploy.status;
 import io.trireme.apiserver.BodySink;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.deploy.config.HostPort;
-import io.trireme.deploy.config.RunningBuild;
 import io.trireme.deploy.config.SettingsReport;
+import io.trireme.deploy.report.StatusSource;
 import io.trireme.store.Members.Member;
 import io.trireme.store.ratis.RatisStore;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -23,7 +21,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -118,9 +115,9 @@ public final class ClusterMonitor implements AutoCloseable {
         return view.find(server).flatMap(found -> StopAdvice.findObstacle(found, view, ageMax));
     }
 
-    /** Adds this server's settings to its reports. */
-    public void reportSettings(Supplier<SettingsReport> source) {
-        parts.own().reportSettings(source);
+    /** Adds a feature to the status. Call it before the API server opens. */
+    public void add(StatusSource source) {
+        parts.own().add(source);
     }
 
     /** Each member's settings as of the last poll; empty if it is unreachable or reports none. */
@@ -136,27 +133,10 @@ public final class ClusterMonitor implements AutoCloseable {
         return reports;
     }
 
-    /** The builds of the reachable members that report one, as of the last poll. */
-    public SortedMap<String, RunningBuild> builds() {
-        var builds = new TreeMap<String, RunningBuild>();
-        for (ServerView server : observer.view().servers()) {
-            server.details()
-                    .filter(_ -> server.isReachable())
-                    .flatMap(details -> details.setup().build())
-                    .ifPresent(build -> builds.put(server.name(), build));
-        }
-        return builds;
-    }
-
     /** Like {@link #settings}, after a new poll. */
     public SortedMap<String, Optional<SettingsReport>> pollSettings() throws InterruptedException {
         observer.refresh(STOP_CHECK_WAIT);
         return settings();
-    }
-
-    /** Has every document of the cluster extended. Call it before {@link #start}. */
-    public void extendDocuments(Consumer<ObjectNode> extension) {
-        observer.extendDocuments(extension);
     }
 
     ClusterObserver observer() {

@@ -20,8 +20,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -46,7 +44,7 @@ final class ClusterObserver implements AutoCloseable {
     private final ObjectReader objects;
     private final NodeCounter nodes;
     private final Runnable onChange;
-    private final List<Consumer<ObjectNode>> extensions = new CopyOnWriteArrayList<>();
+
     private volatile NodeLossCheck nodeLoss = _ -> Optional.empty();
     private Optional<AutoCloseable> subscription = Optional.empty();
 
@@ -173,30 +171,17 @@ final class ClusterObserver implements AutoCloseable {
         NodeCounts counts = nodes.counts();
         boolean decisive =
                 HaLevels.of(HaLevels.Facts.of(view, counts)).reached() >= HaLevels.MACHINE_LOSS;
-        ObjectNode document =
-                new ClusterDocument(
-                                view,
-                                store.clusterVersion(),
-                                store.space(),
-                                counts,
-                                decisive ? nodeLoss.findNeed(limit) : Optional.empty(),
-                                view.store()
-                                        .leader()
-                                        .flatMap(_ -> events.findElection(view.store().term())),
-                                member -> apis.apply(member).map(api -> "https://" + api))
-                        .toJson();
-        for (Consumer<ObjectNode> extension : extensions) {
-            try {
-                extension.accept(document);
-            } catch (StoreException e) {
-                log.atDebug().setCause(e).log("a part of the status cannot be read");
-            }
-        }
-        return document;
-    }
-
-    void extendDocuments(Consumer<ObjectNode> extension) {
-        extensions.add(extension);
+        return new ClusterDocument(
+                        view,
+                        store.clusterVersion(),
+                        store.space(),
+                        counts,
+                        decisive ? nodeLoss.findNeed(limit) : Optional.empty(),
+                        view.store()
+                                .leader()
+                                .flatMap(_ -> events.findElection(view.store().term())),
+                        member -> apis.apply(member).map(api -> "https://" + api))
+                .toJson(own.sources());
     }
 
     /** A member that is starting or stopping has none to read, and the rest is worth reporting. */

@@ -1,10 +1,11 @@
 package io.trireme.deploy.status;
 
+import io.trireme.deploy.report.Problem;
 import io.trireme.deploy.status.ServerStatus.LeaseStatus;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.health.Symptom;
 
-import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.time.Instant;
@@ -20,7 +21,6 @@ public record ClusterStatus(
         List<ServerStatus> servers,
         SortedMap<String, LeaseStatus> leaders,
         Availability availability) {
-    private static final JsonMapper JSON = JsonMapper.builder().build();
 
     public ClusterStatus(List<ServerStatus> servers, SortedMap<String, LeaseStatus> leaders) {
         this(servers, leaders, Availability.unknown(List.of()));
@@ -189,17 +189,13 @@ public record ClusterStatus(
     }
 
     /**
-     * The document of {@code status -o json}.
+     * The facts in {@code status -o json}.
      *
      * @param now when the servers were asked
+     * @param nodes the real nodes of a local cluster
      */
-    public String toJson(Instant now) {
-        return toJson(now, List.of());
-    }
-
-    /** The same with the field {@code nodes}, if there are real nodes. */
-    public String toJson(Instant now, List<LocalNodeStatus> nodes) {
-        ObjectNode root = JSON.createObjectNode();
+    ObjectNode toJson(Instant now, List<LocalNodeStatus> nodes) {
+        ObjectNode root = JsonNodeFactory.instance.objectNode();
         var list = root.putArray("servers");
         for (ServerStatus server : servers) {
             var one = list.addObject();
@@ -257,11 +253,11 @@ public record ClusterStatus(
                     .put("containerdPid", node.containerd().orElse(null))
                     .put("agentPid", node.agent().orElse(null));
         }
-        return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root);
+        return root;
     }
 
-    /** Adds warnings that no server has reported. */
-    public ClusterStatus withWarnings(List<String> more) {
-        return new ClusterStatus(servers, leaders, availability.withWarnings(more));
+    /** Adds problems that only this machine shows. */
+    public ClusterStatus withProblems(List<Problem> more) {
+        return new ClusterStatus(servers, leaders, availability.withProblems(more));
     }
 }

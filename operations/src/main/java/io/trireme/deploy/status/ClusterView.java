@@ -1,12 +1,17 @@
 package io.trireme.deploy.status;
 
+import io.trireme.deploy.report.ServerReports;
 import io.trireme.store.StoreStatus;
+
+import tools.jackson.databind.JsonNode;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -125,6 +130,16 @@ record ClusterView(
 
     Stream<ServerView> reachable() {
         return servers.stream().filter(ServerView::isReachable);
+    }
+
+    ServerReports reports() {
+        var reports = new TreeMap<String, JsonNode>();
+        for (ServerView server : servers) {
+            server.details()
+                    .ifPresent(one -> reports.put(server.name(), ReportExchange.toTree(one)));
+        }
+        return new ServerReports(
+                time, reports, reachable().map(ServerView::name).collect(Collectors.toSet()));
     }
 
     /** Why the health model finds a member unhealthy. */

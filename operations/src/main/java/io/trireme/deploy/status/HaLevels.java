@@ -11,6 +11,7 @@ import java.util.Optional;
  */
 record HaLevels(List<Level> levels) {
     static final int MACHINE_LOSS = 5;
+    static final int HIGHEST = 6;
 
     private static final int REAL_NODES_MIN = 2;
     private static final int SERVERS_MIN = 3;
@@ -90,7 +91,7 @@ record HaLevels(List<Level> levels) {
                                 "survives data loss, by a backup",
                                 facts.backups()
                                         ? ""
-                                        : "scheduled backups that have succeeded (backup-interval, backup-dir); the first is due within 5 minutes of the start"),
+                                        : "scheduled backups that have succeeded (backup-interval, backup-dir)"),
                         level(2, "survives the loss of a store member", store(facts)),
                         level(
                                 3,
@@ -108,7 +109,7 @@ record HaLevels(List<Level> levels) {
                                 MACHINE_LOSS,
                                 "survives the loss of a machine",
                                 nodes(facts, nodeLoss)),
-                        level(6, "survives maintenance", maintenance(facts))));
+                        level(HIGHEST, "survives maintenance", maintenance(facts))));
     }
 
     /** A level whose own conditions hold still needs the lowest level that is not met. */
@@ -144,7 +145,9 @@ record HaLevels(List<Level> levels) {
         if (facts.realNodes() < REAL_NODES_MIN) {
             return "two ready nodes that run containers, and has " + facts.realNodes();
         }
-        return facts.fastFailover() ? nodeLoss.orElse("") : "node-failover: fast on every server";
+        return facts.fastFailover()
+                ? nodeLoss.orElse("")
+                : "node-failover: fast on every server (trireme config set node-failover=fast)";
     }
 
     private static String maintenance(Facts facts) {

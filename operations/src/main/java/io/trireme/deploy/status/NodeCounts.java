@@ -3,6 +3,7 @@ package io.trireme.deploy.status;
 import io.trireme.api.names.IpAddress;
 import io.trireme.api.names.NodeAgentNames;
 import io.trireme.api.pod.Timestamps;
+import io.trireme.deploy.report.Problem;
 
 import tools.jackson.databind.JsonNode;
 
@@ -13,13 +14,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The number of Nodes, and the ready ones that cannot run new pods.
+ * The number of Nodes, and those that cannot run new pods.
  *
  * @param real those that are not hollow
  * @param realReady the real ones that are ready and report no such problem
- * @param warnings name the first of these nodes, with the cause
+ * @param problems name the first of these nodes, with the cause
  */
-record NodeCounts(int total, int ready, int real, int realReady, List<String> warnings) {
+record NodeCounts(int total, int ready, int real, int realReady, List<Problem> problems) {
     private static final int NAMED_MAX = 5;
     private static final int MESSAGE_CHARS_MAX = 300;
 
@@ -32,30 +33,61 @@ record NodeCounts(int total, int ready, int real, int realReady, List<String> wa
 
     static NodeCounts of(List<? extends JsonNode> nodes) {
         var ready = nodes.stream().filter(node -> findTrue(node, "Ready").isPresent()).toList();
-        var impaired = ready.stream().filter(node -> !problems(node).isEmpty()).toList();
-        var warnings = new ArrayList<String>();
-        impaired.stream().limit(NAMED_MAX).forEach(node -> warnings.addAll(problems(node)));
+        var impaired = ready.stream().filter(node -> !faults(node).isEmpty()).toList();
+        var problems = new ArrayList<Problem>();
+        nodes.stream()
+                .filter(node -> findTrue(node, "Ready").isEmpty())
+                .limit(NAMED_MAX)
+                .forEach(node -> problems.add(notReady(node)));
+        if (nodes.size() - ready.size() > NAMED_MAX) {
+            problems.add(notReadyCount(nodes.size(), ready.size()));
+        }
+        impaired.stream().limit(NAMED_MAX).forEach(node -> problems.addAll(faults(node)));
         if (impaired.size() > NAMED_MAX) {
-            warnings.add(
-                    "NetworkUnavailable or SandboxUnavailable is true on %d more of the nodes"
-                            .formatted(impaired.size() - NAMED_MAX));
+            problems.add(
+                    Problem.error(
+                            "node-impaired",
+                            "NetworkUnavailable or SandboxUnavailable is true on %d more of the nodes"
+                                    .formatted(impaired.size() - NAMED_MAX),
+                            "trireme check"));
         }
         ready.stream()
                 .flatMap(node -> findDuplicate(node).stream())
                 .limit(NAMED_MAX)
-                .forEach(warnings::add);
+                .forEach(problems::add);
         return new NodeCounts(
                 nodes.size(),
                 ready.size(),
                 countReal(nodes),
                 countReal(ready) - countReal(impaired),
-                warnings);
+                problems);
+    }
+
+    static Problem notReadyCount(int total, int ready) {
+        return Problem.error(
+                "node-not-ready",
+                "nodes that are not Ready: %d of %d".formatted(total - ready, total),
+                "trireme check");
+    }
+
+    /** Only a running agent reports False, and a restart would not remove its cause. */
+    private static Problem notReady(JsonNode node) {
+        String subject = "node " + name(node) + " is not Ready";
+        return find(node, "Ready", "False")
+                .map(ready -> Problem.error("node-not-ready", subject + cause(ready), check(node)))
+                .orElseGet(
+                        () ->
+                                Problem.error(
+                                                "node-not-ready",
+                                                subject + ": its agent does not report",
+                                                "sudo systemctl restart trireme-agent")
+                                        .on(name(node)));
     }
 
     /**
      * Both times are from the node's clock, so the warning ends with a later status of the node.
      */
-    private static Optional<String> findDuplicate(JsonNode node) {
+    private static Optional<Problem> findDuplicate(JsonNode node) {
         String[] note =
                 node.at("/metadata/annotations")
                         .path(NodeAgentNames.DUPLICATE_ANNOTATION)
@@ -75,9 +107,15 @@ record NodeCounts(int total, int ready, int real, int realReady, List<String> wa
                 .filter(seen -> seen.plus(DUPLICATE_AGE_MAX).isAfter(status))
                 .map(
                         _ ->
-                                "two machines run as node %s, and the one at %s stays idle; on the copy, run `trireme leave --force` and join with another --name"
-                                        .formatted(
-                                                node.at("/metadata/name").asString(""), note[1]));
+                                "two machines run as node %s, and the one at %s stays idle; let the copy leave, and join it with another --name"
+                                        .formatted(name(node), note[1]))
+                .map(
+                        text ->
+                                Problem.warning(
+                                                "node-duplicate",
+                                                text,
+                                                "sudo trireme leave --force")
+                                        .on("the copy"));
     }
 
     private static int countReal(List<? extends JsonNode> nodes) {
@@ -87,35 +125,46 @@ record NodeCounts(int total, int ready, int real, int realReady, List<String> wa
                         .count();
     }
 
-    private static List<String> problems(JsonNode node) {
-        var problems = new ArrayList<String>();
+    private static List<Problem> faults(JsonNode node) {
+        var problems = new ArrayList<Problem>();
         describe(node, "NetworkUnavailable", "has a fault in its pod network, Services or DNS")
                 .ifPresent(problems::add);
         describe(node, "SandboxUnavailable", "cannot start pods").ifPresent(problems::add);
         return problems;
     }
 
-    /** The message is the node's own text, so it is kept to one short line. */
-    private static Optional<String> describe(JsonNode node, String type, String effect) {
+    private static Optional<Problem> describe(JsonNode node, String type, String effect) {
         return findTrue(node, type)
-                .map(condition -> condition.path("message").asString(""))
-                .map(message -> message.replaceAll("[\\p{Cc}\\s]+", " ").strip())
-                .map(message -> message.substring(0, Math.min(message.length(), MESSAGE_CHARS_MAX)))
-                .map(
-                        message ->
-                                "node %s %s (%s)%s"
-                                        .formatted(
-                                                node.at("/metadata/name").asString(""),
-                                                effect,
-                                                type,
-                                                message.isEmpty() ? "" : ": " + message));
+                .map(one -> "node %s %s (%s)%s".formatted(name(node), effect, type, cause(one)))
+                .map(text -> Problem.error("node-impaired", text, check(node)));
+    }
+
+    /** The message is the node's own text, so it is kept to one short line. */
+    private static String cause(JsonNode condition) {
+        String text =
+                condition.path("message").asString("").replaceAll("[\\p{Cc}\\s]+", " ").strip();
+        return text.isEmpty()
+                ? ""
+                : ": " + text.substring(0, Math.min(text.length(), MESSAGE_CHARS_MAX));
+    }
+
+    private static String check(JsonNode node) {
+        return "trireme check --node " + name(node);
+    }
+
+    private static String name(JsonNode node) {
+        return node.at("/metadata/name").asString("");
     }
 
     private static Optional<JsonNode> findTrue(JsonNode node, String type) {
+        return find(node, type, "True");
+    }
+
+    private static Optional<JsonNode> find(JsonNode node, String type, String status) {
         return node.at("/status/conditions")
                 .valueStream()
                 .filter(condition -> condition.path("type").asString("").equals(type))
-                .filter(condition -> condition.path("status").asString("").equals("True"))
+                .filter(condition -> condition.path("status").asString("").equals(status))
                 .findFirst();
     }
 }

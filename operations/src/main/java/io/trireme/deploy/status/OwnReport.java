@@ -2,23 +2,26 @@ package io.trireme.deploy.status;
 
 import com.google.common.base.Suppliers;
 
-import io.trireme.deploy.archive.ArchiveStatus;
-import io.trireme.deploy.backup.ScheduledBackups;
-import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.config.RunningBuild;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.config.SettingsReport;
+import io.trireme.deploy.report.ServerReports;
+import io.trireme.deploy.report.StatusSource;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.StoreStatus;
 import io.trireme.store.ratis.RatisStore;
 import io.trireme.store.ratis.metrics.DurationHistogram;
 
+import tools.jackson.databind.node.ObjectNode;
+
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -30,34 +33,23 @@ public final class OwnReport {
     private final ServerConfig config;
     private final String release;
     private final RatisStore store;
-    private final CertificateRotation certificates;
-    private final ScheduledBackups backups;
-    private final Supplier<ArchiveStatus> archive;
+    private final List<StatusSource> sources = new CopyOnWriteArrayList<>();
     private final OwnHealth health;
     private final Supplier<Optional<RunningBuild>> build =
             Suppliers.memoizeWithExpiration(OwnReport::readBuild, Duration.ofSeconds(5));
     private volatile Supplier<String> notReady = () -> "the server is starting";
-    private volatile Supplier<Optional<SettingsReport>> settings = Optional::empty;
 
     // Guarded by this.
     private long[] writeCounts;
     private long writeNanos = System.nanoTime();
     private WriteRates writes = WriteRates.NONE;
 
-    public OwnReport(
-            ServerConfig config,
-            String release,
-            RatisStore store,
-            CertificateRotation certificates,
-            ScheduledBackups backups,
-            Supplier<ArchiveStatus> archive,
-            OwnHealth health) {
+    public OwnReport(ServerConfig config, String release, RatisStore store, OwnHealth health) {
+
         this.config = config;
         this.release = release;
         this.store = store;
-        this.certificates = certificates;
-        this.backups = backups;
-        this.archive = archive;
+
         this.health = health;
         this.writeCounts = store.metrics().proposals().counts();
     }
@@ -71,8 +63,12 @@ public final class OwnReport {
                                 .collect(Collectors.joining("; "));
     }
 
-    void reportSettings(Supplier<SettingsReport> source) {
-        settings = () -> Optional.of(source.get());
+    void add(StatusSource source) {
+        sources.add(source);
+    }
+
+    List<StatusSource> sources() {
+        return List.copyOf(sources);
     }
 
     ServerReport of(StoreStatus status) {
@@ -110,6 +106,12 @@ public final class OwnReport {
     }
 
     private ServerReport.Details details() {
+        ObjectNode supplied = ServerReports.JSON.createObjectNode();
+        sources.forEach(source -> source.addToReport(supplied));
+        var settings =
+                supplied.path("setup")
+                        .optional("settings")
+                        .map(tree -> ReportExchange.fromTree(tree, SettingsReport.class));
         return new ServerReport.Details(
                 release,
                 Optional.of(config.apiAdvertise())
@@ -120,15 +122,11 @@ public final class OwnReport {
                 new ServerReport.Setup(
                         config.scheduler().enabled(),
                         config.controllers().failover().fastGracePeriod().isPresent(),
-                        settings.get(),
+                        settings,
                         build.get()),
-                new ServerReport.Certificates(
-                        certificates.findExpiry(), certificates.isRenewable()),
-                new ServerReport.Backups(
-                        backups.isScheduled(),
-                        backups.isFailing(),
-                        backups.findLast(),
-                        Optional.of(archive.get())),
+                ReportExchange.fromTree(
+                        supplied.required("certificates"), ServerReport.Certificates.class),
+                ReportExchange.fromTree(supplied.required("backups"), ServerReport.Backups.class),
                 writes(),
                 Optional.of(health()),
                 store.lastRepair());

@@ -2,6 +2,7 @@ package io.trireme.deploy.status;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * The commands that bring a cluster back from the servers that {@code status} cannot reach. Pure.
@@ -18,9 +19,11 @@ public final class RecoveryAdvice {
     /**
      * Returns nothing if all servers respond and have data.
      *
-     * @param self the server on whose machine the command runs
+     * @param self the server on whose machine the command runs, if any
+     * @param hint completes the arguments of a command for the same cluster
      */
-    public static Optional<String> find(ClusterStatus status, String self) {
+    public static Optional<String> find(
+            ClusterStatus status, Optional<String> self, UnaryOperator<String> hint) {
         List<String> silent =
                 status.servers().stream()
                         .filter(server -> server.raft().isEmpty())
@@ -33,14 +36,24 @@ public final class RecoveryAdvice {
         String start = start(silent) + mount(empty);
         if (status.hasQuorum()) {
             return Optional.of(
-                    silent.contains(self)
-                            ? rejoin(self, status.raftLeader().orElseThrow().name())
-                            : start + replace(silent.getFirst()));
+                    self.filter(silent::contains).isPresent()
+                            ? rejoin(self.get(), status.raftLeader().orElseThrow().name())
+                            : replace(silent.getFirst(), hint));
         }
         if (status.servers().size() == 1) {
-            return Optional.of("Start " + self + " if you can.\n" + RESTORE);
+            return Optional.of(
+                    "Start " + status.servers().getFirst().name() + " if you can.\n" + RESTORE);
         }
-        if (2 * (silent.size() + empty.size()) < status.servers().size()) {
+        List<String> voters =
+                status.servers().stream()
+                        .map(ServerStatus::name)
+                        .filter(name -> !status.availability().isLearner(name))
+                        .toList();
+        long lost =
+                voters.stream()
+                        .filter(name -> silent.contains(name) || empty.contains(name))
+                        .count();
+        if (2 * lost < voters.size()) {
             return Optional.of(start);
         }
         return Optional.of(
@@ -89,13 +102,16 @@ public final class RecoveryAdvice {
                         .formatted(String.join(", ", empty));
     }
 
-    private static String replace(String lost) {
+    private static String replace(String lost, UnaryOperator<String> hint) {
         return """
-                If %1$s is lost for good, run these here, and the printed join command on its replacement:
-                    trireme store member remove %1$s
-                    trireme token create --server --node %1$s
+                If %s is lost for good, run these here, and the printed join command on its replacement:
+                    %s
+                    %s
                 """
-                .formatted(lost);
+                .formatted(
+                        lost,
+                        hint.apply("store member remove " + lost),
+                        hint.apply("token create --server --node " + lost));
     }
 
     private static String rejoin(String self, String leader) {

@@ -1,8 +1,8 @@
 package io.trireme.deploy.status;
 
+import io.trireme.deploy.report.ServerReports;
 import io.trireme.store.Bytes;
 
-import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -10,11 +10,7 @@ import java.util.List;
 
 /** The messages by which servers poll each other. Unknown fields are ignored. */
 final class ReportExchange {
-    private static final JsonMapper JSON =
-            JsonMapper.builder()
-                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                    .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-                    .build();
+    private static final JsonMapper JSON = ServerReports.JSON;
 
     private ReportExchange() {}
 

@@ -2,9 +2,10 @@ package io.trireme.deploy.status;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 
-import io.trireme.deploy.archive.ArchiveStatus;
 import io.trireme.deploy.config.RunningBuild;
 import io.trireme.deploy.config.SettingsReport;
+
+import tools.jackson.databind.node.ObjectNode;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -78,13 +79,13 @@ record ServerReport(String name, int version, Raft raft, Optional<Details> detai
 
     /**
      * @param failing whether the last attempt failed
-     * @param archive empty from an older server
+     * @param archive read only by the archive; empty from an older server
      */
     record Backups(
             boolean scheduled,
             boolean failing,
             Optional<Instant> last,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ArchiveStatus> archive) {
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ObjectNode> archive) {
         Backups(boolean scheduled, boolean failing, Optional<Instant> last) {
             this(scheduled, failing, last, Optional.empty());
         }

@@ -1,13 +1,12 @@
 package io.trireme.deploy.status;
 
-import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.status.ServerStatus.LeaseStatus;
 
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Prints a cluster's status for people: columns padded, ages as kubectl writes them. */
 public final class StatusTable {
@@ -16,16 +15,23 @@ public final class StatusTable {
     private StatusTable() {}
 
     public static String of(ClusterStatus status, Instant now) {
-        return of(status, now, List.of());
+        return of(Diagnosis.of(status, now), "", now);
     }
 
-    /**
-     * @param obstacles why this machine's server cannot work. They come first, since they explain
-     *     the rest
-     */
-    public static String of(ClusterStatus status, Instant now, List<String> obstacles) {
+    /** The summary, the problems, any {@link RecoveryAdvice}, and the tables. */
+    public static String of(Diagnosis diagnosis, String advice, Instant now) {
+        return Stream.of(
+                        diagnosis.summary() + "\n",
+                        diagnosis.problemText(),
+                        advice,
+                        details(diagnosis.status(), now))
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining("\n"));
+    }
+
+    /** The servers, the leaders and the notes. */
+    public static String details(ClusterStatus status, Instant now) {
         var text = new StringBuilder();
-        obstacles.forEach(obstacle -> text.append(obstacle).append("\n\n"));
         var rows = new ArrayList<List<String>>();
         rows.add(
                 List.of(
@@ -62,12 +68,12 @@ public final class StatusTable {
                                                         .orElse("-"),
                                                 String.valueOf(lease.transitions()))));
         text.append(table(rows));
-        notes(status, now, obstacles.isEmpty()).forEach(note -> text.append('\n').append(note));
+        notes(status).forEach(note -> text.append('\n').append(note));
         return text.toString().stripTrailing() + "\n";
     }
 
     /** The processes of a local cluster's real nodes, by pid. */
-    public static String ofNodes(List<LocalNodeStatus> nodes, Path cluster) {
+    public static String ofNodes(List<LocalNodeStatus> nodes) {
         var rows = new ArrayList<List<String>>();
         rows.add(List.of("NODE", "ADDRESS", "INIT", "CONTAINERD", "AGENT"));
         for (var node : nodes) {
@@ -77,13 +83,7 @@ public final class StatusTable {
             }
             rows.add(row);
         }
-        boolean running = nodes.stream().allMatch(LocalNodeStatus::running);
-        return table(rows)
-                + (running
-                        ? ""
-                        : "\nStart the stopped processes with: sudo "
-                                + CommandHint.of("up", cluster)
-                                + "\n");
+        return table(rows);
     }
 
     private static String holder(LeaseStatus lease, Instant now) {
@@ -97,49 +97,16 @@ public final class StatusTable {
     }
 
     /** What the table alone would not say. */
-    private static List<String> notes(ClusterStatus status, Instant now, boolean mayBeSlow) {
+    private static List<String> notes(ClusterStatus status) {
         var notes = new ArrayList<String>();
         status.clusterVersion().ifPresent(version -> notes.add(versionNote(status, version)));
-        notes.addAll(status.availability().notes());
         status.secretsUnencrypted()
+                .filter(_ -> !status.availability().reports("secrets-unencrypted"))
                 .ifPresent(reason -> notes.add("Secrets are not encrypted at rest: " + reason));
-        if (!status.hasQuorum()) {
-            notes.add(quorumNote(status, now, mayBeSlow));
-        }
-        if (status.servers().stream()
-                .flatMap(server -> server.raft().stream())
-                .anyMatch(ServerStatus.Raft::full)) {
-            notes.add(
-                    "the store is full (quota-backend-bytes): creates and updates are"
-                            + " rejected until objects are deleted; reads and deletes still work");
-        }
-        status.servers().forEach(server -> notes.addAll(serverNotes(server, status)));
-        for (var leader : status.leaders().entrySet()) {
-            status.findStall(leader.getKey())
-                    .ifPresent(
-                            cause ->
-                                    notes.add(
-                                            "%s on %s is stalled: %s"
-                                                    .formatted(
-                                                            leader.getKey(),
-                                                            leader.getValue().holder(),
-                                                            cause)));
-        }
-        return notes;
-    }
-
-    private static List<String> serverNotes(ServerStatus server, ClusterStatus status) {
-        var notes = new ArrayList<String>();
-        Optional<String> cause = status.findCause(server);
-        cause.ifPresent(text -> notes.add(server.name() + ": " + text));
-        if (!server.ready()
-                && !server.reason().isEmpty()
-                && cause.filter(server.reason()::endsWith).isEmpty()) {
-            notes.add(server.name() + ": " + server.reason());
-        }
-        if (server.ready() && server.health().loading()) {
-            notes.add(UpgradeCheck.loading(server.name()));
-        }
+        status.servers().stream()
+                .filter(server -> server.ready() && server.health().loading())
+                .forEach(server -> notes.add(UpgradeCheck.loading(server.name())));
+        notes.addAll(status.availability().notes());
         return notes;
     }
 
@@ -173,23 +140,6 @@ public final class StatusTable {
         return status.newestServerVersion().orElse(version) > version
                 ? note + "; servers can be rolled back until it is raised (trireme upgrade finish)"
                 : note;
-    }
-
-    private static String quorumNote(ClusterStatus status, Instant now, boolean mayBeSlow) {
-        String data =
-                status.asOf(now)
-                        .map(time -> "the data shown is " + Times.age(time, now) + " old")
-                        .orElse("no cluster state is available");
-        int all = status.servers().size();
-        return status.isQuorumKnown()
-                ? "no quorum: %d of %d servers respond, and none is the leader; %s"
-                        .formatted(status.count(ServerStatus.State.UP), all, data)
-                : "quorum unknown: %d of %d servers gave no status%s, and no other is the leader; %s"
-                        .formatted(
-                                status.count(ServerStatus.State.UNKNOWN),
-                                all,
-                                mayBeSlow ? " (try a longer --timeout)" : "",
-                                data);
     }
 
     /** Rows with their columns padded to equal width. */

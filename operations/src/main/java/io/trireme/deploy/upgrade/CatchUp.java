@@ -161,7 +161,7 @@ record CatchUp(Store store, ObjectReader objects, Path data) implements Operatio
                 .limit(WARNINGS_MAX)
                 .map(
                         one ->
-                                "%s has missed an upgrade and did not catch up (%s); repeat `trireme upgrade apply`"
+                                "%s has missed an upgrade and did not catch up (%s)"
                                         .formatted(one.getKey(), one.getValue()))
                 .toList();
     }

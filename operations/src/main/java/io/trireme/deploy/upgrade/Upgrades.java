@@ -10,9 +10,10 @@ import io.trireme.deploy.operations.OperationKind;
 import io.trireme.deploy.operations.OperationLoops;
 import io.trireme.deploy.operations.Operations;
 import io.trireme.deploy.operations.Progress;
+import io.trireme.deploy.report.Problem;
+import io.trireme.deploy.report.ServerReports;
+import io.trireme.deploy.report.StatusSource;
 import io.trireme.store.Store;
-
-import tools.jackson.databind.node.ObjectNode;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** A server's part of upgrades. */
-public final class Upgrades {
+public final class Upgrades implements StatusSource {
     private final ServerConfig config;
     private final Store store;
     private final CatchUp catchUp;
@@ -58,9 +59,14 @@ public final class Upgrades {
         };
     }
 
-    /** Adds to the cluster's status. */
-    public void describe(ObjectNode cluster) {
-        catchUp.warnings().forEach(cluster.withArrayProperty("warnings")::add);
+    @Override
+    public List<Problem> problems(ServerReports servers) {
+        return catchUp.warnings().stream()
+                .map(
+                        text ->
+                                Problem.warning(
+                                        "upgrade-missed", text, "trireme upgrade apply PACKAGE"))
+                .toList();
     }
 
     /** Whether an installation's server starts from a build that is only being tried. */

@@ -3,11 +3,17 @@ package io.trireme.deploy.status;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.codec.Json;
 import io.trireme.deploy.archive.ArchiveStatus;
+import io.trireme.deploy.archive.ArchiveStatusSource;
+import io.trireme.deploy.backup.ScheduledBackups;
+import io.trireme.deploy.certificates.CertificateRotation;
+import io.trireme.deploy.report.Problem;
+import io.trireme.deploy.report.ServerReports;
 import io.trireme.deploy.status.ElectedLeases.Elected;
 import io.trireme.deploy.status.ServerReport.Backups;
 import io.trireme.deploy.status.ServerReport.Certificates;
@@ -43,7 +49,15 @@ final class ClusterDocumentsTest {
                         Optional.empty(),
                         Optional.empty(),
                         member -> Optional.of("https://guessed-" + member.id()))
-                .toJson();
+                .toJson(
+                        List.of(
+                                CertificateRotation::problemsOf,
+                                ScheduledBackups::problemsOf,
+                                new ArchiveStatusSource(() -> fail("only reports are read"))));
+    }
+
+    private List<String> warnings() {
+        return document().path("warnings").valueStream().map(JsonNode::asString).toList();
     }
 
     private static String fields(JsonNode object, String... names) {
@@ -373,10 +387,10 @@ final class ClusterDocumentsTest {
 
         assertEquals(
                 List.of(
-                        "a certificate of s2 expires in 12d; run `trireme certificates status` there",
-                        "no server takes scheduled backups; set backup-interval and backup-dir",
-                        "the store uses 85 % of its quota (quota-backend-bytes)"),
-                document().path("warnings").valueStream().map(JsonNode::asString).toList());
+                        "the store uses 85 % of its quota; delete objects, or raise it; run `trireme config set quota-backend-bytes=BYTES`",
+                        "a certificate of s2 expires at 2026-12-13T10:00:30Z; run `sudo trireme certificates status` on s2",
+                        "no server takes scheduled backups, which need an interval and a writable backup-dir; run `trireme config set backup-interval=6h`"),
+                warnings());
     }
 
     @Test
@@ -386,8 +400,8 @@ final class ClusterDocumentsTest {
 
         assertEquals(
                 List.of(
-                        "s2 began a self-repair 23h ago, because its data was damaged or lost; check its log and disk"),
-                Availability.of(document()).warnings());
+                        "s2 began a self-repair 23h ago, because its data was damaged or lost; check its log and disk; run `sudo journalctl -u trireme-server` on s2"),
+                warnings());
     }
 
     @Test
@@ -397,15 +411,23 @@ final class ClusterDocumentsTest {
         var status = new ClusterStatus(List.of(), new TreeMap<>(), Availability.of(document()));
 
         assertEquals(
-                List.of(
-                        "server failures tolerated: 1",
-                        "HA level 4. Level 5 needs two ready nodes that run containers, and has 1.",
-                        "warning: the last backup of s3 failed; see its log"),
+                List.of("Level 5 needs two ready nodes that run containers, and has 1."),
                 status.availability().notes());
+        assertEquals(
+                List.of(
+                        Problem.error(
+                                        "backup-failed",
+                                        "the last backup of s3 failed",
+                                        Problem.SERVER_LOG)
+                                .on("s3")),
+                status.availability().problems());
         assertEquals(
                 "1 4",
                 fields(
-                        Json.parse(status.toJson(TestView.START).getBytes(UTF_8)),
+                        Json.parse(
+                                status.toJson(TestView.START, List.of())
+                                        .toPrettyString()
+                                        .getBytes(UTF_8)),
                         "failuresTolerated",
                         "level"));
     }
@@ -423,7 +445,11 @@ final class ClusterDocumentsTest {
                 """
                                 .getBytes(UTF_8));
 
-        assertEquals(new NodeCounts(4, 2, 3, 1), NodeCounts.of(nodes.valueStream().toList()));
+        var counts = NodeCounts.of(nodes.valueStream().toList());
+        assertEquals(new NodeCounts(4, 2, 3, 1, counts.problems()), counts);
+        assertEquals(
+                List.of("node-not-ready", "node-not-ready"),
+                counts.problems().stream().map(Problem::id).toList());
     }
 
     @Test
@@ -445,7 +471,7 @@ final class ClusterDocumentsTest {
                 List.of(
                         "node a cannot start pods (SandboxUnavailable): no bridge plugin",
                         "node b has a fault in its pod network, Services or DNS (NetworkUnavailable): port 53 is in use"),
-                counts.warnings());
+                counts.problems().stream().map(Problem::message).toList());
         assertEquals(2, counts.ready());
         assertEquals(0, counts.realReady());
     }
@@ -479,14 +505,19 @@ final class ClusterDocumentsTest {
                         List.of(),
                         List.of());
         cluster.server("s1").backups =
-                new Backups(true, false, Optional.empty(), Optional.of(archive));
+                new Backups(
+                        true,
+                        false,
+                        Optional.empty(),
+                        Optional.of(ServerReports.JSON.valueToTree(archive)));
 
         List<String> notes = Availability.of(document()).notes();
 
         assertTrue(notes.contains("newest off-site change: 90 s ago"), notes::toString);
-        assertTrue(
-                notes.contains("warning: the off-site upload of s1 is failing: AccessDenied"),
-                notes::toString);
+        assertEquals(
+                List.of(
+                        "the off-site upload of s1 is failing: AccessDenied; run `trireme backup status`"),
+                warnings());
     }
 
     private List<String> notesWithRecoveryKey(String server, String id) {
@@ -505,8 +536,12 @@ final class ClusterDocumentsTest {
                         List.of(),
                         List.of());
         cluster.server(server).backups =
-                new Backups(true, false, Optional.empty(), Optional.of(archive));
-        return Availability.of(document()).notes();
+                new Backups(
+                        true,
+                        false,
+                        Optional.empty(),
+                        Optional.of(ServerReports.JSON.valueToTree(archive)));
+        return warnings();
     }
 
     @Test
@@ -518,9 +553,7 @@ final class ClusterDocumentsTest {
         String notes = notesWithRecoveryKey("s2", "bb").toString();
 
         assertTrue(
-                notes.contains(
-                        "warning: the servers have different recovery keys (s1: aa, s2: bb)"),
-                notes);
+                notes.contains("the servers have different recovery keys (s1: aa, s2: bb)"), notes);
     }
 
     @Test
@@ -529,6 +562,7 @@ final class ClusterDocumentsTest {
         cluster.server("s3").version = 1;
         cluster.server("s4").contact = Contact.NOT_POLLED;
         cluster.server("s4").reported = false;
+        usedBytes = 85;
         var events = JsonNodeFactory.instance.objectNode().put("server", "s1");
         events.putArray("events").add(EventLogTest.event(0, true).toJson(1));
         try (var in = getClass().getResourceAsStream("/io/trireme/deploy/trireme-openapi.json")) {

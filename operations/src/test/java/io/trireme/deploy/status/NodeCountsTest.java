@@ -3,10 +3,13 @@ package io.trireme.deploy.status;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.deploy.report.Problem;
+
 import org.junit.jupiter.api.Test;
 
 import tools.jackson.databind.json.JsonMapper;
 
+import java.util.Collections;
 import java.util.List;
 
 final class NodeCountsTest {
@@ -16,7 +19,9 @@ final class NodeCountsTest {
                 {"metadata":{"name":"n","annotations":{"trireme.io/duplicate":"2027-01-01T10:00:00.123456Z 192.0.2.9"}},
                 "status":{"conditions":[{"type":"Ready","status":"True","lastHeartbeatTime":"2027-01-01T%s:00Z"}]}}"""
                         .formatted(statusTime);
-        return NodeCounts.of(List.of(JsonMapper.shared().readTree(node))).warnings();
+        return NodeCounts.of(List.of(JsonMapper.shared().readTree(node))).problems().stream()
+                .map(Problem::message)
+                .toList();
     }
 
     @Test
@@ -26,5 +31,15 @@ final class NodeCountsTest {
                         .getFirst()
                         .startsWith("two machines run as node n, and the one at 192.0.2.9"));
         assertEquals(List.of(), warnings("10:05"));
+    }
+
+    @Test
+    void manyNodesThatAreNotReadyAreCounted() {
+        var problems =
+                NodeCounts.of(Collections.nCopies(40, JsonMapper.shared().readTree("{}")))
+                        .problems();
+
+        assertEquals(6, problems.size());
+        assertEquals("nodes that are not Ready: 40 of 40", problems.getLast().message());
     }
 }

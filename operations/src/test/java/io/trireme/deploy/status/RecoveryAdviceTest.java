@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
 
+import tools.jackson.databind.json.JsonMapper;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +15,10 @@ import java.util.stream.IntStream;
 final class RecoveryAdviceTest {
     /** The commands for servers s1, s2, … in these Raft roles, as s1's machine shows them. */
     private static List<String> commands(String... roles) {
+        return commands(Availability.unknown(List.of()), roles);
+    }
+
+    private static List<String> commands(Availability cluster, String... roles) {
         var servers =
                 IntStream.range(0, roles.length)
                         .mapToObj(
@@ -38,7 +44,10 @@ final class RecoveryAdviceTest {
                                                                                 false)),
                                                 new TreeMap<>()))
                         .toList();
-        return RecoveryAdvice.find(ClusterStatus.of(servers), "s1")
+        return RecoveryAdvice.find(
+                        new ClusterStatus(servers, new TreeMap<>(), cluster),
+                        Optional.of("s1"),
+                        arguments -> "trireme " + arguments)
                 .orElse("")
                 .lines()
                 .filter(line -> line.startsWith(" "))
@@ -65,5 +74,17 @@ final class RecoveryAdviceTest {
     @Test
     void electionAmongAMajorityNeedsNoCommand() {
         assertEquals(List.of(), commands("candidate", "follower", "down"));
+    }
+
+    @Test
+    void learnerCountsNeitherForNorAgainstAMajority() {
+        var cluster =
+                Availability.of(
+                        JsonMapper.shared()
+                                .readTree("{\"servers\":[{\"name\":\"s3\",\"voter\":false}]}"));
+
+        assertEquals(
+                "trireme recover", commands(cluster, "candidate", "down", "listener").getFirst());
+        assertEquals(List.of(), commands(cluster, "candidate", "follower", "down", "down"));
     }
 }

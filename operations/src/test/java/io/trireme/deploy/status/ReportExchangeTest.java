@@ -67,4 +67,17 @@ final class ReportExchangeTest {
         assertTrue(encoded.toUtf8().contains(field), encoded::toUtf8);
         assertEquals(server.report("s2"), ReportExchange.decode(encoded, ServerReport.class));
     }
+
+    @Test
+    void archiveOfRelease030IsPassedOnUnchanged() {
+        String reply =
+                REPLY.replace(
+                        "\"last\":null",
+                        "\"last\":null,\"archive\":{\"off\":\"\",\"sizeBytes\":7,\"offSite\":null}");
+
+        assertEquals(
+                reply,
+                ReportExchange.encode(ReportExchange.decode(Bytes.utf8(reply), Reply.class))
+                        .toUtf8());
+    }
 }

@@ -24,7 +24,7 @@ final class StatusTableTest {
     @Test
     void serverThatIsNotReadyLagsBehindTheOthersThoughItReportsNoLag() {
         String table =
-                StatusTable.of(
+                StatusTable.details(
                         ClusterStatus.of(
                                 List.of(
                                         applied("a", true, 50),
@@ -73,14 +73,19 @@ final class StatusTableTest {
                         new TreeMap<>());
         assertEquals(
                 """
+                Degraded: the cluster has a quorum. HA level unknown.
+
+                server-2: no process
+                    sudo systemctl start trireme-server    # on server-2
+                controller-manager has no leader
+                    trireme status --watch
+
                 SERVER     PID   API           READY   RAFT     TERM   APPLIED   LAG   VERSION
                 server-1   7     127.0.0.1:1   yes     leader   3      12        0     -
                 server-2   -     127.0.0.1:2   no      down     -      -         -     -
 
                 LEADER OF   HOLDER     SINCE   TRANSITIONS
                 scheduler   server-1   60s     2
-
-                server-2: no process
                 """,
                 StatusTable.of(
                         ClusterStatus.of(List.of(up, down)),
@@ -102,7 +107,9 @@ final class StatusTableTest {
                         scheduler   - (server-1 until 12s ago)   -       2
                         """),
                 table);
-        assertTrue(status.toJson(now).contains("\"lapsed\" : true"), () -> status.toJson(now));
+        assertTrue(
+                status.toJson(now, List.of()).toPrettyString().contains("\"lapsed\" : true"),
+                () -> status.toJson(now, List.of()).toPrettyString());
     }
 
     @Test
@@ -143,7 +150,8 @@ final class StatusTableTest {
                         "no quorum: 1 of 2 servers respond, and none is the leader; the"
                                 + " data shown is 30s old\n"),
                 table);
-        String json = status.toJson(Instant.parse("2026-11-23T10:01:00Z"));
+        String json =
+                status.toJson(Instant.parse("2026-11-23T10:01:00Z"), List.of()).toPrettyString();
         assertTrue(json.contains("\"quorum\" : false"), json);
         assertTrue(json.contains("\"asOf\" : \"2026-11-23T10:00:30Z\""), json);
     }

@@ -69,7 +69,10 @@ final class UpgradeCheckTest {
         String table = StatusTable.of(status, Instant.EPOCH);
         assertTrue(table.contains("\nquorum unknown: 1 of 3 servers"), table);
         assertFalse(table.contains("down") || table.contains("no quorum"), table);
-        assertTrue(status.toJson(Instant.EPOCH).contains("\"quorumKnown\" : false"));
+        assertTrue(
+                status.toJson(Instant.EPOCH, List.of())
+                        .toPrettyString()
+                        .contains("\"quorumKnown\" : false"));
     }
 
     @Test
@@ -94,7 +97,10 @@ final class UpgradeCheckTest {
         assertTrue(check("b", leader, B, C).safe());
         assertFalse(status.isHealthy());
         assertTrue(StatusTable.of(status, Instant.EPOCH).lines().anyMatch(line::equals));
-        assertTrue(status.toJson(Instant.EPOCH).contains("\"unhealthy\" : \"no disk sync"));
+        assertTrue(
+                status.toJson(Instant.EPOCH, List.of())
+                        .toPrettyString()
+                        .contains("\"unhealthy\" : \"no disk sync"));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.trireme.deploy.config;
 
+import io.trireme.deploy.report.Problem;
+
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -35,8 +37,8 @@ public record RunningBuild(String running, String installed) {
     }
 
     /** The warnings for the servers of a cluster that is not being upgraded. */
-    public static List<String> warnings(SortedMap<String, RunningBuild> servers) {
-        var warnings = new ArrayList<String>();
+    public static List<Problem> warnings(SortedMap<String, RunningBuild> servers) {
+        var warnings = new ArrayList<Problem>();
         var byBuild = new TreeMap<String, List<String>>();
         servers.forEach(
                 (name, build) -> {
@@ -44,19 +46,17 @@ public record RunningBuild(String running, String installed) {
                         byBuild.computeIfAbsent(build.running, _ -> new ArrayList<>()).add(name);
                         if (!build.installed.isEmpty() && !build.installed.equals(build.running)) {
                             warnings.add(
-                                    "%s runs build %s, but %s is installed there; run `trireme restart`, or repeat an abandoned `trireme upgrade apply`"
-                                            .formatted(name, build.running, build.installed));
+                                    Problem.warning(
+                                            "build-not-running",
+                                            "%s runs build %s, but %s is installed there; restart it, unless you repeat an abandoned upgrade"
+                                                    .formatted(
+                                                            name, build.running, build.installed),
+                                            "trireme restart"));
                         }
                     }
                 });
         if (byBuild.size() > 1) {
-            String builds =
-                    byBuild.entrySet().stream()
-                            .map(one -> one.getKey() + " on " + String.join(", ", one.getValue()))
-                            .collect(Collectors.joining("; "));
-            warnings.add(
-                    "the servers run different builds (%s); run `trireme upgrade apply` with the newest package"
-                            .formatted(builds));
+            warnings.add(mixedBuilds(byBuild));
         }
         return warnings;
     }
@@ -69,5 +69,17 @@ public record RunningBuild(String running, String installed) {
         return Optional.of(
                 "this machine has build %s, and the cluster's server runs %s; after the join, run `trireme upgrade apply` with the newer package on a server"
                         .formatted(running, server));
+    }
+
+    /** The warning for these servers, which are grouped by their build. */
+    public static Problem mixedBuilds(SortedMap<String, List<String>> byBuild) {
+        String description =
+                byBuild.entrySet().stream()
+                        .map(one -> one.getKey() + " on " + String.join(", ", one.getValue()))
+                        .collect(Collectors.joining("; "));
+        return Problem.warning(
+                "mixed-builds",
+                "the servers run different builds (" + description + ")",
+                "trireme upgrade apply NEWEST_PACKAGE");
     }
 }

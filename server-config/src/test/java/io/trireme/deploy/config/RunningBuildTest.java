@@ -3,6 +3,8 @@ package io.trireme.deploy.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.deploy.report.Problem;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -14,7 +16,9 @@ final class RunningBuildTest {
     private static final RunningBuild NEW = new RunningBuild("new", "new");
 
     private static List<String> warningsWith(RunningBuild third) {
-        return RunningBuild.warnings(new TreeMap<>(Map.of("a", NEW, "b", NEW, "c", third)));
+        return RunningBuild.warnings(new TreeMap<>(Map.of("a", NEW, "b", NEW, "c", third))).stream()
+                .map(Problem::text)
+                .toList();
     }
 
     @Test
@@ -31,7 +35,7 @@ final class RunningBuildTest {
 
         assertEquals(
                 List.of(
-                        "the servers run different builds (new on a, b; old on c); run `trireme upgrade apply` with the newest package"),
+                        "the servers run different builds (new on a, b; old on c); run `trireme upgrade apply NEWEST_PACKAGE`"),
                 warningsWith(old));
         assertTrue(old.findJoinWarning("new").orElseThrow().contains("has build old"));
     }

@@ -22,6 +22,9 @@ import io.trireme.deploy.operations.Operations;
 import io.trireme.deploy.operations.RunnerStarter;
 import io.trireme.deploy.operations.TaskNotifier;
 import io.trireme.deploy.pki.KeyArchive;
+import io.trireme.deploy.report.Problem;
+import io.trireme.deploy.report.ServerReports;
+import io.trireme.deploy.report.StatusSource;
 import io.trireme.deploy.restart.RestartKind;
 import io.trireme.deploy.rotation.CaRotation;
 import io.trireme.deploy.rotation.RecoveryKeyRotation;
@@ -41,7 +44,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** A server's kinds of operations, with their routes and background work. */
-final class OperationWiring {
+final class OperationWiring implements StatusSource {
     /** The user of the operations' API requests, as the audit log shows it. */
     static final User USER =
             User.of("system:trireme:operations", "system:masters", User.AUTHENTICATED);
@@ -101,12 +104,12 @@ final class OperationWiring {
                         parts.admin()));
         observers.add(new KubeconfigWatch(parts.config(), runners, parts.clock()));
         routes.add(new OperationRoutes(operations)::before);
-        parts.monitor().extendDocuments(this::describe);
+        parts.monitor().add(this);
 
         routes.add(upgrades.routes(operations));
         observers.add(upgrades.observer(operations, cluster));
-        parts.monitor().extendDocuments(upgrades::describe);
-        parts.monitor().extendDocuments(this::describeBuilds);
+        parts.monitor().add(upgrades);
+
         parts.store().holdVersionWhile(() -> Upgrades.holdsVersion(findOperation()));
         addons = addAddons();
     }
@@ -125,12 +128,12 @@ final class OperationWiring {
         kinds.add(recoveryKey);
         observers.add(recoveryKey);
         routes.add(recoveryKey::before);
-        parts.monitor().extendDocuments(recoveryKey::describe);
+        parts.monitor().add(recoveryKey);
         var added = new CaRotation(shared);
         kinds.add(added);
         observers.add(added);
         routes.add(added::before);
-        parts.monitor().extendDocuments(added::describe);
+        parts.monitor().add(added);
         parts.resources().tokens().ifPresent(tokens -> tokens.observeOldKeys(added::sawOldToken));
         return added;
     }
@@ -144,7 +147,7 @@ final class OperationWiring {
                         parts.admin(),
                         parts.config().network().loadBalancerPool());
         routes.add(new AddonRoutes(added)::before);
-        parts.monitor().extendDocuments(added::addWarnings);
+        parts.monitor().add(added);
         return added;
     }
 
@@ -156,14 +159,18 @@ final class OperationWiring {
         return rotation;
     }
 
-    private void describeBuilds(ObjectNode cluster) {
-        if (findOperation().filter(Operation::active).isEmpty()) {
-            RunningBuild.warnings(parts.monitor().builds())
-                    .forEach(cluster.withArrayProperty("warnings")::add);
+    @Override
+    public List<Problem> problems(ServerReports servers) {
+        if (findOperation().filter(Operation::active).isPresent()) {
+            return List.of();
         }
+        var builds = servers.read("/setup/build", RunningBuild.class);
+        builds.keySet().retainAll(servers.reachable());
+        return RunningBuild.warnings(builds);
     }
 
-    private void describe(ObjectNode cluster) {
+    @Override
+    public void addToCluster(ObjectNode cluster, ServerReports servers) {
         operations
                 .findStatus()
                 .ifPresent(

@@ -23,6 +23,7 @@ import io.trireme.controllers.ControllerManagerConfig;
 import io.trireme.deploy.address.Membership;
 import io.trireme.deploy.archive.Archive;
 import io.trireme.deploy.archive.ArchiveRoutes;
+import io.trireme.deploy.archive.ArchiveStatusSource;
 import io.trireme.deploy.backup.ScheduledBackups;
 import io.trireme.deploy.backups.BackupRoutes;
 import io.trireme.deploy.certificates.CertificateRotation;
@@ -226,15 +227,7 @@ public final class Server implements AutoCloseable {
         var monitoring =
                 new MonitoringRoutes(
                         config.apiAdvertise(), store.members(), resources.reader(), kubelets);
-        var report =
-                new OwnReport(
-                        config,
-                        TriremeRelease.VERSION,
-                        store,
-                        certificates,
-                        backups,
-                        archive::status,
-                        health);
+        var report = new OwnReport(config, TriremeRelease.VERSION, store, health);
         var monitor =
                 parts.add(
                         new ClusterMonitor(
@@ -304,7 +297,11 @@ public final class Server implements AutoCloseable {
                 new PeerForwarding(config, store.members(), monitoring::findApi, metrics)
                         .before(routes);
         var positions = new NodePositions(timeline);
-        monitor.extendDocuments(positions::addWarnings);
+        monitor.add(certificates);
+        monitor.add(backups);
+        monitor.add(new ArchiveStatusSource(archive::status));
+        monitor.add(encryption);
+        monitor.add(positions);
         // Before the API server, so that it closes after the clients have been sent away.
         var virtualIp = parts.add(ApiVirtualIp.open(config, random, metrics));
         var api =
@@ -367,6 +364,7 @@ public final class Server implements AutoCloseable {
                         List.of(
                                 () -> {
                                     founding.record();
+                                    backups.serverIsReady();
                                     firstReady.complete(null);
                                     Membership.recordOwnAddress(config, store.members());
                                     return resources.advertise();

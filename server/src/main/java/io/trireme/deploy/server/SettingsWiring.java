@@ -13,6 +13,9 @@ import io.trireme.deploy.config.ConfigSource;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.operations.Operation;
 import io.trireme.deploy.operations.OperationKind;
+import io.trireme.deploy.report.Problem;
+import io.trireme.deploy.report.ServerReports;
+import io.trireme.deploy.report.StatusSource;
 import io.trireme.deploy.scheduling.BuiltInScheduler;
 import io.trireme.deploy.settings.SettingsChange;
 import io.trireme.deploy.settings.SettingsFollower;
@@ -21,6 +24,8 @@ import io.trireme.deploy.settings.SettingsRoute;
 import io.trireme.deploy.settings.SettingsTarget;
 import io.trireme.deploy.store.StoreSettings;
 import io.trireme.store.Store;
+
+import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.time.InstantSource;
@@ -34,13 +39,14 @@ import java.util.function.UnaryOperator;
  * Connects the cluster settings to a server's readers and components. A server that was not read
  * from a file, such as an embedded one, has none.
  */
-final class SettingsWiring implements SettingsTarget, AutoCloseable {
+final class SettingsWiring implements SettingsTarget, StatusSource, AutoCloseable {
     private final CompletableFuture<ApiServer> api = new CompletableFuture<>();
     private final CompletableFuture<Archive> archive = new CompletableFuture<>();
 
     // Set while the server opens, before the API server is.
     private Optional<SettingsFollower> follower = Optional.empty();
     private OperationWiring.Parts parts;
+    private SettingsRoute route;
     private Supplier<Optional<Operation>> operation;
 
     /**
@@ -65,18 +71,21 @@ final class SettingsWiring implements SettingsTarget, AutoCloseable {
             return;
         }
         var monitor = parts.monitor();
-        var route = new SettingsRoute(follower.get(), monitor::pollSettings);
+        route = new SettingsRoute(follower.get(), monitor::pollSettings);
         kinds.add(new SettingsOperation(follower.get(), monitor::pollSettings, parts.clock()));
         routes.add(route::before);
-        monitor.reportSettings(follower.get()::report);
-        monitor.extendDocuments(
-                cluster -> {
-                    if (!isChanging()) {
-                        route.view(monitor.settings())
-                                .warnings()
-                                .forEach(cluster.withArrayProperty("warnings")::add);
-                    }
-                });
+        monitor.add(this);
+    }
+
+    @Override
+    public void addToReport(ObjectNode report) {
+        report.withObjectProperty("setup")
+                .set("settings", ServerReports.JSON.valueToTree(follower.orElseThrow().report()));
+    }
+
+    @Override
+    public List<Problem> problems(ServerReports servers) {
+        return isChanging() ? List.of() : route.view(parts.monitor().settings()).warnings();
     }
 
     private boolean isChanging() {

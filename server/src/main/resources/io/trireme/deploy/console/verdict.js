@@ -53,6 +53,10 @@ function lastHealth(snapshot) {
         };
     }
     const faults = [...faultsOf(snapshot.cluster), ...nodeFaultsOf(snapshot.cluster)];
+    const errors = (snapshot.cluster.problems ?? []).filter((one) => one.severity === "error");
+    if (faults.length === 0 && errors.length > 0) {
+        faults.push(`See the ${errors.length === 1 ? "problem" : "problems"} below.`);
+    }
     const tolerance =
         quorum.failuresTolerated > 0
             ? `The cluster tolerates ${count(quorum.failuresTolerated, "server failure")}.`
