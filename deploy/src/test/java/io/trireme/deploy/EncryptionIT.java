@@ -98,6 +98,8 @@ final class EncryptionIT {
         var cluster = LocalCluster.forThisProcess(old, 1);
         Files.delete(keyFile);
         try (var server = Server.start(cluster)) {
+            // Wait for the first backup: a rotation does not erase the plaintext in a backup.
+            await().atMost(LIMIT).until(() -> said("status", dir).contains("HA level 1 of 6"));
             server.writeCanaries();
             await().atMost(LIMIT)
                     .until(() -> said("status", dir).contains("not encrypted at rest"));
