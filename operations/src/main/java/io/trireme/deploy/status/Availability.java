@@ -27,7 +27,7 @@ public record Availability(JsonNode cluster, List<Problem> problems) {
                         .map(
                                 text ->
                                         Problem.warning(
-                                                "status-incomplete", text, ServerProblems.RETRY))
+                                                "status-unavailable", text, ServerProblems.RETRY))
                         .toList());
     }
 

@@ -5,5 +5,8 @@
  * {@code ClusterView}; the documents, events and levels are pure functions of views. Every age
  * comes from the monotonic clock. For the command, {@link io.trireme.deploy.status.StatusReader}
  * queries all servers, and {@link io.trireme.deploy.status.StatusTable} prints the result.
+ *
+ * <p>Features contribute through {@link io.trireme.deploy.report.StatusSource}; this package
+ * imports none of them.
  */
 package io.trireme.deploy.status;

@@ -166,7 +166,9 @@ final class DiagnosisTest {
 
         assertFinds(diagnose(), "degraded", "status-incomplete");
         assertFinds(
-                diagnose(Availability.unknown(List.of("timeout"))), "unknown", "status-incomplete");
+                diagnose(Availability.unknown(List.of("timeout"))),
+                "unknown",
+                "status-unavailable");
     }
 
     @Test
