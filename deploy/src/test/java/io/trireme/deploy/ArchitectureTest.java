@@ -102,7 +102,12 @@ final class ArchitectureTest {
             noUse("cluster|localnodes|support", packages("install|host"));
 
     @ArchTest
-    static final ArchRule configurationAndPkiAreAtTheBottom = useOnly("config|pki", "wait");
+    static final ArchRule configurationAndPkiAreAtTheBottom = useOnly("config|pki|report", "wait");
+
+    /** Features supply their state and their problems through {@code report}. */
+    @ArchTest
+    static final ArchRule statusImportsNoFeature =
+            useOnly("status", "admin|config|pki|report|wait");
 
     @ArchTest
     static final ArchRule bouncyCastleStaysInPki =

@@ -29,6 +29,15 @@ final class ChaosCommandTest {
     }
 
     @Test
+    void listHasEveryFormat() {
+        assertEquals(0, trireme.run("chaos", "list", "-o", "json"));
+        assertEquals("restart", trireme.json().at("/scenarios/0/name").asString());
+        assertEquals(0, trireme.json().at("/scenarios/0/level").intValue());
+        assertEquals(0, trireme.run("chaos", "list", "-o", "text"));
+        assertEquals(0, trireme.run("chaos", "list", "-o", "table"));
+    }
+
+    @Test
     void wrongUseExitsWith2() {
         trireme.assertSaid(2, "no scenario \"reboot\", only: restart, ", "chaos", "run", "reboot");
         trireme.assertSaid(2, "cannot be combined", "chaos", "run", "--dir=a", "--target=b");
@@ -81,6 +90,12 @@ final class ChaosCommandTest {
         assertTrue(plan.contains("  kill (server-1)\n      touch touched\n"), plan);
         assertTrue(plan.contains("(not run: needs the command backup for server-1"), plan);
         assertFalse(plan.contains("hunter2"), plan);
+
+        var dry = new CommandRun();
+        assertEquals(0, dry.run("chaos", "run", "--target=" + file, "-y", "--dry-run", "-ojson"));
+        String steps = dry.json().get("steps").toString();
+        assertTrue(steps.contains("touch touched"), steps);
+        assertFalse(steps.contains("hunter2"), steps);
         assertFalse(Files.exists(directory.resolve("touched")));
     }
 }

@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.deploy.manual.Commands;
+import io.trireme.deploy.manual.Examples;
+import io.trireme.deploy.manual.Overview;
+
 import org.junit.jupiter.api.Test;
 
 import picocli.CommandLine;
@@ -53,6 +57,7 @@ final class CliPageTest {
 
     @Test
     void everyExampleInTheManualParses() throws IOException {
+        CommandLine root = Trireme.commandLine();
         var parsed = new ArrayList<String>();
         var rejected = new ArrayList<String>();
         for (var page : MarkdownPage.below(MarkdownPage.REPOSITORY)) {
@@ -63,7 +68,7 @@ final class CliPageTest {
                     continue;
                 }
                 try {
-                    Trireme.commandLine().parseArgs(arguments);
+                    root.parseArgs(arguments);
                     parsed.add(example);
                 } catch (ParameterException e) {
                     rejected.add(page.file() + ": " + example + ": " + e.getMessage());
@@ -77,7 +82,9 @@ final class CliPageTest {
 
     /** Options that many commands have in common stand once, before the commands. */
     private static String reference() {
-        List<CommandSpec> commands = subcommands(Trireme.commandLine()).toList();
+        CommandSpec root = Trireme.commandLine().getCommandSpec();
+        List<CommandSpec> commands =
+                Overview.groups().stream().flatMap(group -> Commands.in(group, root)).toList();
         List<String> rows =
                 commands.stream().flatMap(CliPageTest::arguments).map(CliPageTest::row).toList();
         List<String> shared =
@@ -86,7 +93,10 @@ final class CliPageTest {
                         .filter(row -> Collections.frequency(rows, row) >= SHARED_BY_MIN)
                         .toList();
         var page = new StringBuilder("\n## Shared options\n").append(table(shared));
-        commands.forEach(command -> page.append(section(command, shared)));
+        for (var group : Overview.groups()) {
+            page.append("\n## ").append(group.task()).append('\n');
+            Commands.in(group, root).forEach(command -> page.append(section(command, shared)));
+        }
         return page.toString();
     }
 
@@ -100,21 +110,21 @@ final class CliPageTest {
                 ownRows.add(row(argument));
             }
         }
-        return "\n## %s\n\n%s\n%s%s"
+        return "\n### %s\n\n%s\n%s%s%s"
                 .formatted(
                         command.qualifiedName(),
                         text(command.usageMessage().description()),
+                        examples(command),
                         table(ownRows),
                         sharedOptions.isEmpty()
                                 ? ""
                                 : "\nShared options: " + String.join(", ", sharedOptions) + ".\n");
     }
 
-    private static Stream<CommandSpec> subcommands(CommandLine parent) {
-        return parent.getSubcommands().values().stream()
-                .map(CommandLine::getCommandSpec)
-                .filter(spec -> !spec.usageMessage().hidden() && !spec.helpCommand())
-                .flatMap(spec -> Stream.concat(Stream.of(spec), subcommands(spec.commandLine())));
+    private static String examples(CommandSpec command) {
+        return Commands.children(command).isEmpty()
+                ? "\n" + Examples.of(command).replaceAll("(?m)^.", "    $0") + "\n"
+                : "";
     }
 
     private static Stream<ArgSpec> arguments(CommandSpec command) {

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
 import java.io.PrintWriter;
 import java.io.StringWriter;
 
@@ -25,5 +28,10 @@ final class CommandRun {
         assertEquals(code, run(arguments), err::toString);
         assertTrue(err.toString().contains(sentence), err::toString);
         assertFalse(err.toString().contains("\tat "), err::toString);
+    }
+
+    /** The standard output, which must be one JSON document. */
+    JsonNode json() {
+        return JsonMapper.shared().readTree(out.toString());
     }
 }

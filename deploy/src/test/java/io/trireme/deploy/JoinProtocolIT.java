@@ -220,6 +220,9 @@ final class JoinProtocolIT {
     void listShowsTokensWithoutTheirSecrets() {
         var token = create("--server", "--ttl=0");
         String list = run("token", "list");
+        assertTrue(run("token", "create", "--dry-run").contains("expires in 24h"));
+        assertTrue(run("token", "revoke", token.text(), "--dry-run").contains("revoke the token"));
+        assertEquals(list, run("token", "list"));
         assertTrue(list.contains(token.bootstrap().id() + "  servers  never"), list);
         assertFalse(list.contains(token.bootstrap().secret()), list);
         new CommandRun()

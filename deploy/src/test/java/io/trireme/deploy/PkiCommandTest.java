@@ -47,7 +47,12 @@ final class PkiCommandTest {
                         .names()
                         .containsAll(List.of("192.0.2.1", "192.0.2.2", "a.example.org")));
 
-        pki("--server", "a=192.0.2.2", "--replace-names");
+        var plan = pki("--server", "a=192.0.2.2", "--replace-names", "--dry-run");
+        assertTrue(plan.out.toString().contains("server a for 192.0.2.2\n"), plan.out::toString);
+        assertTrue(Issued.read(raft).covers("192.0.2.1"));
+
+        var third = pki("--server", "a=192.0.2.2", "--replace-names", "-o", "json");
+        assertEquals("kept", third.json().at("/certificates/0/action").asString());
         assertTrue(Issued.read(raft).covers("192.0.2.2"));
         assertFalse(Issued.read(raft).covers("192.0.2.1"));
     }

@@ -206,4 +206,23 @@ final class TriremeCommandTest {
                 "--restore=/var/lib/trireme-import/cluster.backup",
                 "--recovery-key=" + folder.resolve("none"));
     }
+
+    @Test
+    void dryRunOfDownKeepsTheClusterAndItsKeys() throws IOException {
+        LocalCluster.forThisProcess(folder, 1);
+
+        assertEquals(0, command.run("down", "--delete", "--dry-run", "-ojson", "--dir=" + folder));
+
+        assertTrue(command.json().at("/steps/0").asString().startsWith("delete its data"));
+        var kubeconfig = new CommandRun();
+        assertEquals(0, kubeconfig.run("kubeconfig", "-ojson", "--dir=" + folder));
+        assertEquals("Config", kubeconfig.json().get("kind").asString());
+    }
+
+    @Test
+    void flagThatCannotBeHonouredIsAnError() {
+        String dir = "--dir=" + folder;
+        command.assertSaid(EXIT_USE, "is for a pod", "explain", "node/a", "--limit=1", dir);
+        command.assertSaid(EXIT_CONFIG, "or neither", "restart", "--only=agents", "--servers", dir);
+    }
 }

@@ -40,7 +40,7 @@ final class CaRotationInstallIT {
             System.out.println(
                     succeed(
                             SECOND,
-                            "trireme certificates rotate-ca --finish --yes --allow-downtime"));
+                            "trireme certificates rotate-ca finish --yes --allow-downtime"));
 
             assertTrue(
                     machines.type(FIRST, "kubectl --kubeconfig /tmp/old get nodes")

@@ -198,6 +198,8 @@ final class InstallIT {
         Result rejected = machines.type(THIRD, joinWorker.replace(" --agent-only", ""));
         assertEquals(78, rejected.exit(), rejected::describe);
         assertTrue(rejected.err().contains("cannot join a server"), rejected::describe);
+        String plan = succeed(THIRD, joinWorker + " --dry-run");
+        assertTrue(plan.contains("as a worker."), plan);
         assertEquals("", succeed(THIRD, LEFTOVERS));
 
         String joined = succeed(THIRD, joinWorker + " --timeout=20m");

@@ -51,7 +51,7 @@ final class WholeRestoreInstallIT {
             assertEquals(succeed(FIRST, "cat " + KEY), succeed(SECOND, "cat " + KEY));
             assertNotEquals(succeed(FIRST, "cat " + KEY), succeed(FIRST, "cat /etc/old.key"));
 
-            succeed(FIRST, "trireme certificates rotate-ca --finish --yes --allow-downtime");
+            succeed(FIRST, "trireme certificates rotate-ca finish --yes --allow-downtime");
             succeed(FIRST, "kubectl --kubeconfig /etc/new.kubeconfig get namespaces");
             assertFalse(
                     machines.type(FIRST, "kubectl --kubeconfig /etc/old.kubeconfig get namespaces")

@@ -70,8 +70,8 @@ final class CaRotationIT {
 
             old.run("get", "nodes").requireSuccess();
             assertEquals(200, status(cluster, token));
-            assertPrints("rotate-ca --finish", cluster.trireme("certificates status"));
-            assertPrints("rotate-ca --finish", cluster.trireme("status"));
+            assertPrints("rotate-ca finish", cluster.trireme("certificates status"));
+            assertPrints("rotate-ca finish", cluster.trireme("status"));
             assertEquals(2, published(admin).size());
             await().atMost(LIMIT)
                     .untilAsserted(
@@ -140,7 +140,7 @@ final class CaRotationIT {
                         "--clusterrole=cluster-admin",
                         "--serviceaccount=default:default")
                 .requireSuccess();
-        String finish = "rotate-ca --finish --yes --allow-downtime";
+        String finish = "rotate-ca finish --yes --allow-downtime";
 
         assertPrints("revokes your kubeconfig's certificate", certificates(old, finish));
         assertPrints("revokes your service account token", certificates(account, finish));

@@ -27,6 +27,11 @@ public final class Report {
         Files.writeString(directory.resolve("index.html"), HtmlReport.render(result, styleSheet()));
     }
 
+    /** The content of {@code report.json}. */
+    public static String json(RunResult result) {
+        return JsonReport.render(result);
+    }
+
     private static String styleSheet() throws IOException {
         try (InputStream in = Report.class.getResourceAsStream("report.css")) {
             // A browser turns CRLF into LF before it compares the policy's hash.

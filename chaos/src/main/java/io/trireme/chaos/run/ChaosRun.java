@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** One {@code trireme chaos run}. */
 public final class ChaosRun {
@@ -60,8 +61,12 @@ public final class ChaosRun {
         this.progress = progress;
     }
 
-    /** Runs the scenarios, undoes everything, and returns the exit code. */
-    public int execute(TargetSource source) throws InterruptedException {
+    /**
+     * Runs the scenarios, undoes everything, and returns the exit code.
+     *
+     * @param json receives the content of {@code report.json}, also after an interrupt
+     */
+    public int execute(TargetSource source, Consumer<String> json) throws InterruptedException {
         Instant started = Instant.now();
         long startNanos = System.nanoTime();
         Thread worker = Thread.ofPlatform().name("scenarios").unstarted(() -> work(source));
@@ -72,7 +77,7 @@ public final class ChaosRun {
             worker.start();
             worker.join();
             cleanUp();
-            return conclude(started, Duration.ofNanos(System.nanoTime() - startNanos));
+            return conclude(started, Duration.ofNanos(System.nanoTime() - startNanos), json);
         } finally {
             finished.complete(true);
         }
@@ -185,7 +190,7 @@ public final class ChaosRun {
         }
     }
 
-    private int conclude(Instant started, Duration duration) {
+    private int conclude(Instant started, Duration duration, Consumer<String> json) {
         List<Scenario> reported = options.selection().reported();
         for (Scenario scenario : reported.subList(results.size(), reported.size())) {
             complete &= !options.selection().includes(scenario);
@@ -210,6 +215,7 @@ public final class ChaosRun {
         options.report().ifPresent(directory -> write(result, directory));
         progress.line(result.conclusion() + ".");
         result.nextLevel().ifPresent(progress::line);
+        json.accept(Report.json(result));
         return ExitCode.of(result.verdict(), complete);
     }
 

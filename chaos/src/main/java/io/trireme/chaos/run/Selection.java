@@ -88,17 +88,30 @@ public record Selection(List<Scenario> catalogue, List<String> names) {
                                         .findFirst());
     }
 
+    /**
+     * A line for each selected scenario.
+     *
+     * @param target empty for a cluster that does not exist yet, whose abilities are unknown
+     */
+    public List<String> describe(Optional<Target> target) {
+        var lines = new ArrayList<String>();
+        for (Scenario scenario : catalogue.stream().filter(this::includes).toList()) {
+            String text =
+                    target.flatMap(one -> needs(scenario, one))
+                            .map(what -> "(not run: needs " + what + ")")
+                            .orElse(scenario.description());
+            lines.add("%-20s %s".formatted(scenario.name(), text));
+        }
+        return lines;
+    }
+
     /** What a run would do to a user's machines, line by line. */
     public List<String> plan(CommandTarget target) {
         var lines = new ArrayList<>(List.of("Target: " + target.description(), "", "Scenarios:"));
+        describe(Optional.of(target)).forEach(line -> lines.add("  " + line));
         var actions = EnumSet.noneOf(Action.class);
-        for (Scenario scenario : catalogue.stream().filter(this::includes).toList()) {
-            Optional<String> needs = needs(scenario, target);
-            String text =
-                    needs.map(what -> "(not run: needs " + what + ")")
-                            .orElse(scenario.description());
-            lines.add("  %-20s %s".formatted(scenario.name(), text));
-            if (needs.isEmpty()) {
+        for (Scenario scenario : catalogue) {
+            if (includes(scenario) && needs(scenario, target).isEmpty()) {
                 actions.addAll(scenario.actions());
             }
         }

@@ -63,7 +63,7 @@ public final class AddonCommand implements Runnable {
                     Optional<String> name,
             @Option(
                             names = {"-n", "--namespace"},
-                            paramLabel = "NAMESPACE",
+                            paramLabel = "NAME",
                             defaultValue = "default",
                             description =
                                     "for the objects that name none (default: ${DEFAULT-VALUE})")

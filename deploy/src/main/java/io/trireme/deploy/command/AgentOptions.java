@@ -81,9 +81,10 @@ final class AgentOptions {
 
     @Option(
             names = "--join-timeout",
-            paramLabel = "SECONDS",
-            description = "how long to keep trying to join" + DEFAULT)
-    private int joinTimeoutSeconds = 300;
+            paramLabel = "DURATION",
+            converter = WaitOption.Converter.class,
+            description = "how long to keep trying to join (default: 5m)")
+    private Duration joinTimeout = Duration.ofMinutes(5);
 
     @Option(names = "--node-name", paramLabel = "NAME", description = "default: the host name")
     private String nodeName;
@@ -213,7 +214,7 @@ final class AgentOptions {
                                         MachineFiles.SYSTEM.serverConfig(),
                                         InstantSource.system())
                                 : tokenSource(),
-                        Duration.ofSeconds(joinTimeoutSeconds)),
+                        joinTimeout),
                 dataDirectory,
                 nodeName == null ? hostName() : nodeName,
                 nodeAddresses(),

@@ -13,6 +13,7 @@ import java.util.List;
 /** The released spellings of the commands of {@link BackupCommand} that concern the archive. */
 @Command(
         name = "archive",
+        hidden = true,
         description = "Deprecated: use `trireme backup`.",
         mixinStandardHelpOptions = true)
 public final class ArchiveCommand implements Runnable {

@@ -41,7 +41,7 @@ class BackupRestoreCommand implements Callable<Integer> {
 
     @Option(
             names = "--recovery-key",
-            paramLabel = "KEY",
+            paramLabel = "FILE",
             description =
                     "the old cluster's recovery.key; restores its CAs and keys from FILE.secrets and issues this machine's certificates. Repeat it if the key was replaced")
     private List<Path> recoveryKeys = new ArrayList<>();

@@ -63,7 +63,7 @@ public final class CertificatesCommand implements Runnable {
         if (report.rotationAwaitsFinish()) {
             text.append(
                     "A CA rotation has not been finished, so the old CAs are still trusted; run `%s`.\n"
-                            .formatted(cluster.hint("certificates rotate-ca --finish")));
+                            .formatted(cluster.hint("certificates rotate-ca finish")));
         }
         output.print(spec.commandLine().getOut(), report, text.toString());
         return 0;

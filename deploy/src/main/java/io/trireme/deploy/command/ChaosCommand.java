@@ -1,11 +1,14 @@
 package io.trireme.deploy.command;
 
 import io.trireme.chaos.levels.Scenarios;
-import io.trireme.chaos.scenario.Scenario;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
+
+import java.util.Map;
+import java.util.OptionalInt;
 
 /** The parent of {@code chaos list} and {@code chaos run}. */
 @Command(
@@ -21,17 +24,18 @@ public final class ChaosCommand {
             name = "list",
             description = "Lists the scenarios, and the level that each proves.",
             mixinStandardHelpOptions = true)
-    void list() {
-        var out = spec.commandLine().getOut();
+    void list(@Mixin ReportFormat output) {
+        record Row(String name, OptionalInt level, String description) {}
+        var rows =
+                Scenarios.all().stream()
+                        .map(one -> new Row(one.name(), one.level(), one.description()))
+                        .toList();
         String format = "%-20s %-6s %s%n";
-        out.printf(format, "SCENARIO", "LEVEL", "DESCRIPTION");
-        for (Scenario scenario : Scenarios.all()) {
-            String level =
-                    scenario.level().isPresent()
-                            ? Integer.toString(scenario.level().getAsInt())
-                            : "-";
-            out.printf(format, scenario.name(), level, scenario.description());
+        var table = new StringBuilder(format.formatted("SCENARIO", "LEVEL", "DESCRIPTION"));
+        for (Row row : rows) {
+            String level = row.level().isPresent() ? Integer.toString(row.level().getAsInt()) : "-";
+            table.append(format.formatted(row.name(), level, row.description()));
         }
-        out.flush();
+        output.print(spec.commandLine().getOut(), Map.of("scenarios", rows), table.toString());
     }
 }

@@ -1,6 +1,7 @@
 package io.trireme.deploy.command;
 
 import io.trireme.chaos.levels.Scenarios;
+import io.trireme.chaos.report.Report;
 import io.trireme.chaos.run.ChaosRun;
 import io.trireme.chaos.run.ExitCode;
 import io.trireme.chaos.run.Progress;
@@ -23,6 +24,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+
+import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -100,20 +103,29 @@ public final class ChaosRunCommand implements Callable<Integer> {
             description = "decides the victims and the timing (default: a random one)")
     private Optional<Long> seed = Optional.empty();
 
+    @Option(names = "--dry-run", description = "print the plan, and change nothing")
+    private boolean dryRun;
+
+    @Mixin private ProgressDisplay display;
+
     @Override
     public Integer call() throws InterruptedException {
         Selection selection = selection();
         validate();
-        var progress = new Progress(spec.commandLine().getOut());
+        var progress = new Progress(display.results());
         var launcher =
                 new Launcher(ClusterOptions.place(Optional.empty(), Optional.empty()).launcher());
         long chosen = seed.orElseGet(() -> (long) new SecureRandom().nextInt(SEED_BOUND));
         try {
+            if (dryRun) {
+                return preview(selection, launcher);
+            }
             report.ifPresent(ChaosRunCommand::requireWritable);
             var source = source(selection, launcher, progress);
             var options =
                     new ChaosRun.Options(selection, chosen, launcher, command(chosen), report);
-            return new ChaosRun(options, progress).execute(source);
+            return new ChaosRun(options, progress)
+                    .execute(source, json -> display.report(JsonMapper.shared().readTree(json)));
         } catch (TargetFileException e) {
             throw new ConfigException(e.getMessage(), e);
         } catch (NotRunException | IOException e) {
@@ -170,6 +182,27 @@ public final class ChaosRunCommand implements Callable<Integer> {
         }
     }
 
+    private int preview(Selection selection, Launcher launcher)
+            throws IOException, InterruptedException {
+        if (targetFile.isPresent()) {
+            List<String> plan = selection.plan(open(targetFile.get()));
+            return display.dryRun(
+                    targetFile.get().toString(), plan.stream().map(Report::clean).toList());
+        }
+        if (directory.isPresent()) {
+            var target = LocalTarget.open(launcher, directory.get());
+            return display.dryRun(target.description(), selection.describe(Optional.of(target)));
+        }
+        return display.dryRun(
+                "a throw-away cluster, which skips what it cannot do",
+                selection.describe(Optional.empty()));
+    }
+
+    private static CommandTarget open(Path targetFile) throws IOException, InterruptedException {
+        var file = TargetFile.read(targetFile);
+        return CommandTarget.open(file, CertificateKubeconfig.read(file.kubeconfig()));
+    }
+
     private ChaosRun.TargetSource source(Selection selection, Launcher launcher, Progress progress)
             throws IOException, InterruptedException {
         if (directory.isPresent()) {
@@ -177,8 +210,7 @@ public final class ChaosRunCommand implements Callable<Integer> {
             return _ -> target;
         }
         if (targetFile.isPresent()) {
-            var file = TargetFile.read(targetFile.get());
-            var target = CommandTarget.open(file, CertificateKubeconfig.read(file.kubeconfig()));
+            var target = open(targetFile.get());
             selection.plan(target).forEach(progress::line);
             confirm(targetFile.get());
             return _ -> target;

@@ -46,7 +46,7 @@ final class ClusterTarget {
 
     @Option(
             names = "--config",
-            paramLabel = "CONFIG",
+            paramLabel = "FILE",
             scope = ScopeType.INHERIT,
             description =
                     "use the cluster of this server configuration, with the certificates in its pki-dir (default without a local cluster: /etc/trireme/server.yaml)")

@@ -9,6 +9,8 @@ import picocli.CommandLine.Option;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 
 /** Stops the local cluster, and removes it if asked to. */
@@ -28,13 +30,19 @@ public final class DownCommand implements Callable<Integer> {
                     "also delete the cluster's directory with all its data, and its kubeconfig; files that were there before the cluster stay, and so does the key of backups elsewhere")
     private boolean delete;
 
+    @Option(names = "--dry-run", description = "print the plan, and change nothing")
+    private boolean dryRun;
+
     private record Report(String directory, boolean deleted) {}
 
     @Override
     public Integer call() throws IOException, InterruptedException {
 
         var place = options.place();
-        var _ = options.local();
+        LocalCluster found = options.local();
+        if (dryRun) {
+            return display.dryRun("the cluster in " + found.folder(), plan(found));
+        }
         if (delete) {
             prompt.confirm("Delete the cluster in " + place.folder() + " with all its data?");
         }
@@ -58,5 +66,16 @@ public final class DownCommand implements Callable<Integer> {
         }
         display.report(new Report(place.folder().toString(), delete));
         return 0;
+    }
+
+    private List<String> plan(LocalCluster cluster) throws IOException {
+        var steps = new ArrayList<String>();
+        for (String name : cluster.processes().names()) {
+            cluster.processes().find(name).ifPresent(_ -> steps.add("stop " + name));
+        }
+        if (delete) {
+            steps.add("delete its data, its keys and its kubeconfig");
+        }
+        return steps;
     }
 }

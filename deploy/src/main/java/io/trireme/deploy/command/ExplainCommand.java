@@ -40,12 +40,6 @@ public final class ExplainCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
-    /** How the explanation is printed. */
-    enum Output {
-        text,
-        json
-    }
-
     @Spec private CommandSpec spec;
 
     @Parameters(
@@ -61,11 +55,7 @@ public final class ExplainCommand implements Callable<Integer> {
             description = "the pod's namespace (default: the kubeconfig's, or default)")
     private Optional<String> namespace = Optional.empty();
 
-    @Option(
-            names = {"-o", "--output"},
-            paramLabel = "FORMAT",
-            description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
-    private Output output = Output.text;
+    @Mixin private ReportFormat output;
 
     @Option(
             names = "--limit",
@@ -81,6 +71,10 @@ public final class ExplainCommand implements Callable<Integer> {
         List<String> words = kindAndName();
         boolean node = NODE_KINDS.contains(words.getFirst());
         String name = words.getLast();
+        if (node && spec.commandLine().getParseResult().hasMatchedOption("--limit")) {
+            throw new ParameterException(
+                    spec.commandLine(), "--limit is for a pod, not for a node");
+        }
         if (limit < 0) {
             throw new ParameterException(spec.commandLine(), "--limit must not be negative");
         }
@@ -94,15 +88,13 @@ public final class ExplainCommand implements Callable<Integer> {
             document = client.get(path, JsonNode.class);
         }
         var out = spec.commandLine().getOut();
-        out.print(
-                switch (output) {
-                    case json -> document.toPrettyString() + "\n";
-                    case text ->
-                            node
-                                    ? NodeLossText.of(JSON.treeToValue(document, NodeLoss.class))
-                                    : ExplanationText.of(
-                                            JSON.treeToValue(document, Explanation.class));
-                });
+        if (output.isJson()) {
+            output.print(out, document);
+        } else if (node) {
+            out.print(NodeLossText.of(JSON.treeToValue(document, NodeLoss.class)));
+        } else {
+            out.print(ExplanationText.of(JSON.treeToValue(document, Explanation.class)));
+        }
         out.flush();
         return 0;
     }

@@ -57,9 +57,10 @@ public final class HollowNodesCommand implements Callable<Integer> {
 
     @Option(
             names = "--lease-renewal",
-            paramLabel = "SECONDS",
-            description = "how often a node renews its Lease (default: ${DEFAULT-VALUE})")
-    private int leaseRenewalSeconds = 10;
+            paramLabel = "DURATION",
+            converter = WaitOption.Converter.class,
+            description = "how often a node renews its Lease (default: 10s)")
+    private Duration leaseRenewal = Duration.ofSeconds(10);
 
     @Option(
             names = "--first-index",
@@ -93,11 +94,7 @@ public final class HollowNodesCommand implements Callable<Integer> {
             opened.push(transport);
             opened.push(
                     HollowNode.open(
-                            new HollowNodeConfig(
-                                    name,
-                                    firstIndex + i,
-                                    Map.of(),
-                                    Duration.ofSeconds(leaseRenewalSeconds)),
+                            new HollowNodeConfig(name, firstIndex + i, Map.of(), leaseRenewal),
                             new ApiClient(transport),
                             InstantSource.system(),
                             new SecureRandom(),

@@ -8,13 +8,13 @@ import io.trireme.deploy.localnodes.ContainerdCluster;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-import tools.jackson.databind.node.JsonNodeFactory;
-
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /** The commands for the images of a local cluster's real nodes. */
 @Command(
@@ -25,6 +25,8 @@ public final class ImageCommand implements Runnable {
     @Spec private CommandSpec spec;
     @Mixin private ClusterOptions options;
 
+    private record Report(String file, List<String> nodes) {}
+
     @Override
     public void run() {
         spec.commandLine().usage(spec.commandLine().getOut());
@@ -34,13 +36,15 @@ public final class ImageCommand implements Runnable {
             name = "import",
             description = "Loads an image archive into every node, now and after each restart.",
             mixinStandardHelpOptions = true)
-    void importArchive(
+    int importArchive(
             @Parameters(
                             paramLabel = "FILE",
                             description =
                                     "a tar file from docker save or podman save, or an OCI archive; may be gzipped")
                     Path file,
-            @Mixin ReportFormat output)
+            @Option(names = "--dry-run", description = "print the plan, and change nothing")
+                    boolean dryRun,
+            @Mixin ProgressDisplay display)
             throws IOException, InterruptedException {
         var cluster = options.local();
         if (!cluster.layout().hasRealNodes()) {
@@ -50,20 +54,20 @@ public final class ImageCommand implements Runnable {
                                     cluster.folder(),
                                     CommandHint.of("up --runtime containerd", cluster.folder())));
         }
-        var out = output.isJson() ? spec.commandLine().getErr() : spec.commandLine().getOut();
+        List<String> nodes = cluster.layout().nodes();
         try (var _ = LocalCluster.lock(cluster.folder())) {
-            new ContainerdCluster(cluster, (what, how) -> out.println(what + " " + how))
-                    .importImages(file);
-        } finally {
-            out.flush();
+            var containerd =
+                    new ContainerdCluster(cluster, (what, how) -> display.result(what + " " + how));
+            if (dryRun) {
+                return display.dryRun(
+                        "the cluster in " + cluster.folder(),
+                        containerd.imageNames(file).stream()
+                                .map(name -> "import " + name + " into " + String.join(", ", nodes))
+                                .toList());
+            }
+            containerd.importImages(file);
         }
-        if (output.isJson()) {
-            var result =
-                    JsonNodeFactory.instance
-                            .objectNode()
-                            .put("file", file.toAbsolutePath().toString());
-            cluster.layout().nodes().forEach(result.putArray("nodes")::add);
-            spec.commandLine().getOut().println(result.toPrettyString());
-        }
+        display.report(new Report(file.toAbsolutePath().toString(), nodes));
+        return 0;
     }
 }

@@ -63,7 +63,7 @@ public final class InitCommand implements Callable<Integer> {
 
     @Option(
             names = "--recovery-key",
-            paramLabel = "KEY",
+            paramLabel = "FILE",
             description =
                     "the old cluster's recovery.key, which --restore needs; repeat it if the key was replaced")
     private List<Path> recoveryKeys = new ArrayList<>();

@@ -52,13 +52,20 @@ public final class JoinCommand implements Callable<Integer> {
             description = "a file with the token, in place of --token")
     private Path tokenFile;
 
-    @Option(names = "--agent-only", description = "join as a worker: a node that is not a server")
+    // Printed join commands use the second name, which every release accepts.
+    @Option(
+            names = {"--worker", "--agent-only"},
+            description = "join as a worker: a node that is not a server")
     private boolean agentOnly;
+
+    @Option(names = "--dry-run", description = "print the plan, and change nothing")
+    private boolean dryRun;
 
     @Mixin private MachineOptions options;
     @Mixin private MachineRun run;
 
     private record Report(
+            boolean dryRun,
             String name,
             String address,
             boolean server,
@@ -75,13 +82,19 @@ public final class JoinCommand implements Callable<Integer> {
         return run.run(
                 machine -> {
                     MachineSpec own = options.spec(!agentOnly);
-                    new Join(machine, own, server, parsed, options.hasAddress()).run();
+                    var join = new Join(machine, own, server, parsed, options.hasAddress());
+                    if (dryRun) {
+                        run.say(join.plan() + "\nNothing was changed (--dry-run).");
+                    } else {
+                        join.run();
+                    }
                     return new Report(
+                            dryRun,
                             own.name(),
                             own.address(),
                             own.server(),
                             own.agent(),
-                            run.checkNode(machine));
+                            dryRun ? Optional.empty() : run.checkNode(machine));
                 });
     }
 

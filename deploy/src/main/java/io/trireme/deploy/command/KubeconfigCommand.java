@@ -2,6 +2,7 @@ package io.trireme.deploy.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.api.codec.YamlTrees;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.config.ShellText;
@@ -70,6 +71,7 @@ public final class KubeconfigCommand implements Callable<Integer> {
     private String server;
 
     @Mixin private ClusterTarget cluster;
+    @Mixin private ReportFormat output;
 
     @Override
     public Integer call() throws IOException {
@@ -91,13 +93,13 @@ public final class KubeconfigCommand implements Callable<Integer> {
                         own.pkiDir(), subject, InstantSource.system().instant(), lifetime);
         var kubeconfig =
                 new KubeconfigText("https://" + address(own), Files.readAllBytes(own.ca()));
-        var out = spec.commandLine().getOut();
-        out.print(
+        String text =
                 kubeconfig.withCertificate(
                         subject.commonName(),
                         issued.certificate().getBytes(UTF_8),
-                        issued.key().getBytes(UTF_8)));
-        out.flush();
+                        issued.key().getBytes(UTF_8));
+        output.print(
+                spec.commandLine().getOut(), YamlTrees.parse(text.getBytes(UTF_8)).value(), text);
         return 0;
     }
 

@@ -38,6 +38,7 @@ public final class LogsCommand implements Callable<Integer> {
 
     @Option(
             names = "--tail",
+            paramLabel = "N",
             description = "the number of lines per process (default: ${DEFAULT-VALUE})")
     private int lines = 100;
 

@@ -69,7 +69,7 @@ final class MachineOptions {
         }
         if (!server && (noAgent || !names.isEmpty() || !keys.isEmpty())) {
             throw new ConfigException(
-                    "--no-agent, --tls-san, --virtual-ip and --set are for servers, not for --agent-only");
+                    "--no-agent, --tls-san, --virtual-ip and --set are for servers, not for a worker");
         }
         if (noAgent && !agentArguments.isEmpty()) {
             throw new ConfigException("pass --no-agent or --agent-arg, not both");

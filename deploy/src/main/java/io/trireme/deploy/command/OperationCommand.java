@@ -16,6 +16,7 @@ import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -80,15 +81,21 @@ public final class OperationCommand implements Runnable {
             name = "pause",
             description = "Lets the running step end, and begins no other.",
             mixinStandardHelpOptions = true)
-    int pause() throws IOException, InterruptedException {
+    int pause(
+            @Option(names = "--dry-run", description = "print the plan, and change nothing")
+                    boolean dryRun,
+            @Mixin ProgressDisplay display)
+            throws IOException, InterruptedException {
+        if (dryRun) {
+            return preview(Control.PAUSE, display);
+        }
         try (var json = cluster.client()) {
             var client = new OperationsClient(json);
             OperationStatus status = Retry.call(() -> client.control(Control.PAUSE));
-            out().println("The " + status.describe());
-            out().println(
-                            "No further step begins until `%s`."
-                                    .formatted(cluster.hint("operation resume")));
-            out().flush();
+            display.result("The " + status.describe());
+            display.result(
+                    "No further step begins until `" + cluster.hint("operation resume") + "`.");
+            display.report(Map.of("operation", status));
             return 0;
         }
     }
@@ -97,7 +104,14 @@ public final class OperationCommand implements Runnable {
             name = "resume",
             description = "Continues a paused operation, and shows its progress.",
             mixinStandardHelpOptions = true)
-    int resume(@Mixin OperationWatch watch) throws IOException, InterruptedException {
+    int resume(
+            @Option(names = "--dry-run", description = "print the plan, and change nothing")
+                    boolean dryRun,
+            @Mixin OperationWatch watch)
+            throws IOException, InterruptedException {
+        if (dryRun) {
+            return preview(Control.RESUME, watch.display());
+        }
         try (var json = cluster.client()) {
             var client = new OperationsClient(json);
             return OperationWatch.exitCode(
@@ -115,15 +129,21 @@ public final class OperationCommand implements Runnable {
                             description =
                                     "end the operation at once and undo nothing; machines may then differ, and a step that runs may still restart its server")
                     boolean force,
+            @Option(names = "--dry-run", description = "print the plan, and change nothing")
+                    boolean dryRun,
             @Mixin Prompt prompt,
             @Mixin OperationWatch watch)
             throws IOException, InterruptedException {
+        Control control = force ? Control.ABANDON : Control.ABORT;
+        if (dryRun) {
+            return preview(control, watch.display());
+        }
         if (force) {
             prompt.confirm("End the operation of " + cluster.name() + " without undoing it?");
         }
         try (var json = cluster.client()) {
             var client = new OperationsClient(json);
-            Control control = force ? Control.ABANDON : Control.ABORT;
+
             OperationStatus end = follow(watch, client, Retry.call(() -> client.control(control)));
             return end.progress().phase().active() ? 1 : 0;
         }
@@ -136,15 +156,32 @@ public final class OperationCommand implements Runnable {
                 "Only a machine that was set up by hand needs this."
             },
             mixinStandardHelpOptions = true)
-    int enable() throws IOException, InterruptedException {
+    int enable(
+            @Option(names = "--dry-run", description = "print the plan, and change nothing")
+                    boolean dryRun,
+            @Mixin ProgressDisplay display)
+            throws IOException, InterruptedException {
         if (cluster.isNamed() && cluster.serverFile().isEmpty()) {
             throw new ConfigException(
                     "this command changes this machine, and a local cluster does not need it");
         }
+        if (dryRun) {
+            return display.dryRun(
+                    "this machine",
+                    List.of("install and enable the systemd units trireme-operation.*"));
+        }
         new InstalledServices(MachineFiles.SYSTEM).enableRunner();
-        out().println("Operations can now restart this machine's server and agent.");
-        out().flush();
+        display.result("Operations can now restart this machine's server and agent.");
+        display.report(Map.of("enabled", true));
         return 0;
+    }
+
+    private int preview(Control control, ProgressDisplay display)
+            throws IOException, InterruptedException {
+        try (var json = cluster.client()) {
+            var client = new OperationsClient(json);
+            return display.dryRun(cluster.name(), Retry.call(() -> client.preview(control)));
+        }
     }
 
     LocalCluster localCluster() throws IOException {

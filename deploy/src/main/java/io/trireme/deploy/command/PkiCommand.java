@@ -4,17 +4,19 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.deploy.pki.ExistingCluster;
+import io.trireme.deploy.pki.Issued;
 import io.trireme.deploy.pki.RecoveryKey;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,6 +63,23 @@ public final class PkiCommand implements Callable<Integer> {
             description = "create new CAs in DIR although there are signs of an existing cluster")
     private boolean newCa;
 
+    @Option(names = "--dry-run", description = "print the plan, and change nothing")
+    private boolean dryRun;
+
+    @Mixin private ProgressDisplay display;
+
+    private record Certificate(
+            String file, String action, String subject, List<String> names, Instant expires) {
+        Certificate(Issued issued) {
+            this(
+                    issued.file().toAbsolutePath().toString(),
+                    issued.action().toString(),
+                    issued.subject(),
+                    issued.names(),
+                    issued.expires());
+        }
+    }
+
     @Override
     public Integer call() throws IOException {
         if (servers.isEmpty() && nodes.isEmpty()) {
@@ -69,6 +88,9 @@ public final class PkiCommand implements Callable<Integer> {
         boolean fresh = !Files.exists(folder.resolve("ca.crt"));
         if (fresh && !newCa) {
             rejectExistingCluster();
+        }
+        if (dryRun) {
+            return display.dryRun(folder.toAbsolutePath().toString(), plan(fresh));
         }
         var pki = ClusterPki.openOrCreate(folder, InstantSource.system().instant());
         for (var server : servers.entrySet()) {
@@ -79,9 +101,10 @@ public final class PkiCommand implements Callable<Integer> {
         }
         pki.issueAdmin();
         pki.issueEtcdClient();
-        PrintWriter out = spec.commandLine().getOut();
-        pki.report().forEach(issued -> out.println(issued.line()));
-        out.println("certificates are in " + folder.toAbsolutePath());
+        pki.report().forEach(issued -> display.result(issued.line()));
+        display.result("certificates are in " + folder.toAbsolutePath());
+        display.report(
+                Map.of("certificates", pki.report().stream().map(Certificate::new).toList()));
         if (fresh) {
             spec.commandLine()
                     .getErr()
@@ -95,6 +118,22 @@ public final class PkiCommand implements Callable<Integer> {
                             EncryptionKey.FILE_NAME);
         }
         return 0;
+    }
+
+    private List<String> plan(boolean fresh) {
+        var steps =
+                new ArrayList<>(
+                        List.of(
+                                fresh
+                                        ? "create new CAs and keys"
+                                        : "keep the CAs, and the certificates that are current"));
+        String others = fresh || replaceNames ? "" : " and its earlier names";
+        servers.forEach(
+                (name, addresses) ->
+                        steps.add("certify server " + name + " for " + addresses + others));
+        nodes.forEach(name -> steps.add("certify node " + name));
+        steps.add("certify the administrator");
+        return steps;
     }
 
     private void rejectExistingCluster() throws IOException {

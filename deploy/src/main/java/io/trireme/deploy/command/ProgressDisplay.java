@@ -61,6 +61,25 @@ final class ProgressDisplay {
         }
     }
 
+    /** Prints either the report or the text, so that no token in them reaches standard error. */
+    void report(Object report, String text) {
+        format.print(spec.commandLine().getOut(), report, text);
+    }
+
+    /**
+     * Prints the result of {@code --dry-run}, and returns the exit code.
+     *
+     * @param target the cluster, machine or directory that would change
+     */
+    int dryRun(String target, List<String> steps) {
+        record Report(boolean dryRun, String target, List<String> steps) {}
+        result("Plan for " + target + ":");
+        steps.forEach(step -> result("  " + step));
+        result(steps.isEmpty() ? "Nothing to do." : "Nothing was changed (--dry-run).");
+        report(new Report(true, target, steps));
+        return 0;
+    }
+
     private void labelled(String label, String text) {
         progress((usesColour() ? CYAN + label + RESET : label) + " " + text);
         shownDetails = List.of();

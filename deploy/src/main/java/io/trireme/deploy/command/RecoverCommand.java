@@ -41,7 +41,7 @@ public final class RecoverCommand implements Callable<Integer> {
 
     @Option(
             names = "--virtual-ip",
-            paramLabel = "ADDRESS",
+            paramLabel = "IP",
             description = "a new api-virtual-ip, or none, if the old one is in another subnet")
     private Optional<String> virtualIp = Optional.empty();
 

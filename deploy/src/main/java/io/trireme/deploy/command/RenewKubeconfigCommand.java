@@ -34,7 +34,7 @@ import java.util.concurrent.Callable;
         name = "renew-kubeconfig",
         description = {
             "Writes a copy of your kubeconfig's context that still works after a CA rotation.",
-            "The copy trusts the new CA. Between `rotate-ca` and its --finish, an administrator's client certificate is replaced too, with the same name, groups and expiry."
+            "The copy trusts the new CA. Between `rotate-ca` and `rotate-ca finish`, an administrator's client certificate is replaced too, with the same name, groups and expiry."
         },
         mixinStandardHelpOptions = true)
 final class RenewKubeconfigCommand implements Callable<Integer> {

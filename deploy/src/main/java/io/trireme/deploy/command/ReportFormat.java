@@ -8,8 +8,9 @@ import java.io.PrintWriter;
 
 /** The option {@code -o} of a command that reports something. */
 final class ReportFormat {
-    /** The option's values. */
+    /** The option's values. The first two mean the same. */
     enum Format {
+        text,
         table,
         json
     }
@@ -17,8 +18,8 @@ final class ReportFormat {
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
-            description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
-    private Format format = Format.table;
+            description = "text (the default; also called table) or json")
+    private Format format = Format.text;
 
     boolean isJson() {
         return format == Format.json;

@@ -25,10 +25,23 @@ public final class RestartCommand implements Callable<Integer> {
     @Mixin private ClusterTarget cluster;
     @Mixin private OperationOptions operation;
 
-    @Option(names = "--servers", description = "only servers")
+    enum Part {
+        servers,
+        agents
+    }
+
+    @Option(
+            names = "--only",
+            paramLabel = "PART",
+            description =
+                    "servers or agents; with --reboot, agents means the workers (default: both)")
+    private Part only;
+
+    // The spellings of 0.3.0. In other commands, --servers is a number.
+    @Option(names = "--servers", hidden = true)
     private boolean servers;
 
-    @Option(names = "--agents", description = "only agents; with --reboot, only workers")
+    @Option(names = "--agents", hidden = true)
     private boolean agents;
 
     @Option(
@@ -41,8 +54,10 @@ public final class RestartCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        servers |= only == Part.servers;
+        agents |= only == Part.agents;
         if (servers && agents) {
-            throw new ConfigException("pass --servers or --agents, or neither for both");
+            throw new ConfigException("pass --only servers or --only agents, or neither for both");
         }
         // An unset shell variable must not select all machines.
         if (names.stream().anyMatch(name -> name.replace(",", "").isBlank())) {

@@ -24,7 +24,7 @@ final class RestoreKeyOptions {
 
     @Option(
             names = "--encryption-key",
-            paramLabel = "KEY",
+            paramLabel = "FILE",
             description =
                     "the old cluster's encryption.key; not needed with a recovery key, or while that file is in its old place")
     private Optional<Path> keyFile = Optional.empty();

@@ -55,7 +55,7 @@ final class RestoreOptions {
 
     @Option(
             names = "--config",
-            paramLabel = "CONFIG",
+            paramLabel = "FILE",
             description = {
                 "restore only the data directory of this server configuration; run it on every",
                 "server of the new cluster, with the same FILE and --bump-revision"

@@ -8,6 +8,7 @@ import io.trireme.deploy.rotation.RotationReport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
 import java.io.IOException;
@@ -20,7 +21,7 @@ import java.util.concurrent.Callable;
         name = "rotate-ca",
         description = {
             "Replaces every CA and the service account key, and reissues the certificates of servers, nodes and the administrator.",
-            "The old keys stay trusted until you run it again with --finish."
+            "The old keys stay trusted until you run `rotate-ca finish`."
         },
         mixinStandardHelpOptions = true)
 final class RotateCaCommand implements Callable<Integer> {
@@ -29,10 +30,19 @@ final class RotateCaCommand implements Callable<Integer> {
     @Mixin private OperationOptions operation;
     @Mixin private UnarchivedOption unarchived;
 
-    @Option(
-            names = "--finish",
+    enum Stage {
+        finish
+    }
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "finish",
             description =
                     "list who still uses the old keys, then drop them and restart the servers; with --dry-run, only list")
+    private Stage stage;
+
+    /** The spelling of 0.3.0. */
+    @Option(names = "--finish", hidden = true)
     private boolean finish;
 
     @Option(
@@ -43,6 +53,7 @@ final class RotateCaCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        finish |= stage == Stage.finish;
         ClusterTarget cluster = parent.cluster();
         ProgressDisplay display = operation.display();
         Optional<String> lockout = Retry.call(() -> RotationLockout.find(cluster, finish));
@@ -73,7 +84,7 @@ final class RotateCaCommand implements Callable<Integer> {
             }
             display.result(
                     "Give users new kubeconfigs. Restart the DaemonSets of CNI plugins, and pods that read their token only once. Then run `%s`."
-                            .formatted(cluster.hint("certificates rotate-ca --finish")));
+                            .formatted(cluster.hint("certificates rotate-ca finish")));
         }
         return exitCode;
     }

@@ -9,10 +9,8 @@ import io.trireme.deploy.install.WorkerAddress;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -42,8 +40,6 @@ public final class SetAddressCommand implements Callable<Integer> {
     private static final Pattern HOST_NAME =
             Pattern.compile("(?![0-9.]+$)[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?");
 
-    @Spec private CommandSpec spec;
-
     @Parameters(
             paramLabel = "ADDRESS",
             description = "the new IP address or host name, without a port")
@@ -66,15 +62,25 @@ public final class SetAddressCommand implements Callable<Integer> {
 
     @Mixin private TimeoutOption timeout;
 
+    @Mixin private ProgressDisplay display;
+
+    private record Report(boolean dryRun, String address) {}
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         String host = requireHost();
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = display.results();
         if (file.equals(MachineFiles.SYSTEM.serverConfig()) && MachineFiles.SYSTEM.isWorker()) {
             moveWorker(host, out);
-            out.flush();
-            return 0;
+        } else {
+            moveServer(host, out);
         }
+        out.flush();
+        display.report(new Report(dryRun, host));
+        return 0;
+    }
+
+    private void moveServer(String host, PrintWriter out) throws IOException, InterruptedException {
         var change =
                 new AddressChange(
                         file, host, dryRun, (what, how) -> out.println(what + ": " + how));
@@ -92,8 +98,6 @@ public final class SetAddressCommand implements Callable<Integer> {
                             ? "Nothing was changed (--dry-run)."
                             : "Restart the server now, and the agent if this machine has one.");
         }
-        out.flush();
-        return 0;
     }
 
     private void moveWorker(String host, PrintWriter out) throws IOException, InterruptedException {

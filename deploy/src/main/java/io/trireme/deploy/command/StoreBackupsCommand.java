@@ -21,6 +21,7 @@ import java.util.concurrent.Callable;
 /** The released spelling of {@code backup list}, which lists only scheduled backups. */
 @Command(
         name = "backups",
+        hidden = true,
         description = "Deprecated: use `trireme backup list`.",
         mixinStandardHelpOptions = true)
 public final class StoreBackupsCommand implements Callable<Integer> {

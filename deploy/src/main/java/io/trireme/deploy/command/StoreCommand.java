@@ -26,9 +26,15 @@ public final class StoreCommand implements Runnable {
         spec.commandLine().usage(spec.commandLine().getOut());
     }
 
-    @Command(name = "backup", description = "Deprecated: use `trireme backup create`.")
+    @Command(
+            name = "backup",
+            hidden = true,
+            description = "Deprecated: use `trireme backup create`.")
     static final class BackupAlias extends BackupCreateCommand {}
 
-    @Command(name = "restore", description = "Deprecated: use `trireme backup restore`.")
+    @Command(
+            name = "restore",
+            hidden = true,
+            description = "Deprecated: use `trireme backup restore`.")
     static final class RestoreAlias extends BackupRestoreCommand {}
 }

@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -44,11 +45,9 @@ import java.util.stream.Stream;
 public final class TokenCommand {
     /** The options and the connection that the subcommands have in common. */
     static final class Connection {
-        @Spec(Spec.Target.MIXEE)
-        private CommandSpec spec;
 
         @Mixin private ClusterTarget cluster;
-        @Mixin private ReportFormat format;
+        @Mixin private ProgressDisplay display;
 
         @Mixin private TimeoutOption timeoutOption;
 
@@ -66,12 +65,12 @@ public final class TokenCommand {
         }
 
         int print(Object report, String text) {
-            if (format.isJson()) {
-                format.print(spec.commandLine().getOut(), report);
-            } else {
-                spec.commandLine().getOut().println(text.stripTrailing());
-            }
+            display.report(report, text.stripTrailing() + "\n");
             return 0;
+        }
+
+        int dryRun(String step) {
+            return display.dryRun(cluster.name(), List.of(step));
         }
     }
 
@@ -114,6 +113,9 @@ public final class TokenCommand {
                         "the token's lifetime, such as 90s, 30m or 24h; 0 for no expiry (default: ${DEFAULT-VALUE})")
         private String ttl = "24h";
 
+        @Option(names = "--dry-run", description = "print the plan, and change nothing")
+        private boolean dryRun;
+
         /**
          * @param usage the command line or the kubeconfig
          */
@@ -132,6 +134,17 @@ public final class TokenCommand {
                         "--node must be a node's name, as `kubectl get nodes` shows it");
             }
             var request = new TokenRoute.Request(server, Lifetime.parse(spec, ttl), node);
+            if (dryRun) {
+                return connection.dryRun(
+                        "create a token for a %s%s, which %s"
+                                .formatted(
+                                        server ? "server" : "worker",
+                                        node.map(name -> " that may take over the node " + name)
+                                                .orElse(""),
+                                        Lifetime.parse(spec, ttl).isPresent()
+                                                ? "expires in " + ttl
+                                                : "does not expire"));
+            }
             TokenRoute.Created created =
                     connection.call("create a token", admin -> create(request, admin));
             JoinToken token = JoinToken.parse(created.token());
@@ -216,6 +229,9 @@ public final class TokenCommand {
                 description = "the token's first six characters, or all of it")
         private String token;
 
+        @Option(names = "--dry-run", description = "print the plan, and change nothing")
+        private boolean dryRun;
+
         @Override
         public Integer call() throws IOException, InterruptedException {
             String id = token.strip().split("\\.", 2)[0];
@@ -225,10 +241,17 @@ public final class TokenCommand {
                         "a token's ID is six lowercase letters or digits; see: trireme token list");
             }
             if (!connection.call(
-                    "revoke the token", admin -> ClusterTokens.revoke(admin.api(), id))) {
+                    "revoke the token",
+                    admin -> dryRun ? exists(admin, id) : ClusterTokens.revoke(admin.api(), id))) {
                 throw new IOException("there is no token " + id + "; see: trireme token list");
             }
-            return connection.print(Map.of("revoked", id), "Token " + id + " is revoked.");
+            return dryRun
+                    ? connection.dryRun("revoke the token " + id)
+                    : connection.print(Map.of("revoked", id), "Token " + id + " is revoked.");
+        }
+
+        private static boolean exists(AdminClient admin, String id) throws InterruptedException {
+            return ClusterTokens.list(admin.api()).stream().anyMatch(one -> one.id().equals(id));
         }
     }
 }

@@ -11,6 +11,7 @@ import io.trireme.deploy.upgrade.Build;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 
@@ -121,25 +123,38 @@ public final class UpgradeCommand implements Runnable {
                 "Afterwards no server can be rolled back."
             },
             mixinStandardHelpOptions = true)
-    int finish(@Mixin Prompt prompt, @Mixin ReportFormat output, @Mixin TimeoutOption timeout)
+    int finish(
+            @Option(names = "--dry-run", description = "print the plan, and change nothing")
+                    boolean dryRun,
+            @Mixin Prompt prompt,
+            @Mixin ProgressDisplay display,
+            @Mixin TimeoutOption timeout)
             throws IOException, InterruptedException {
-        prompt.confirm(
-                "Finish the upgrade of "
-                        + cluster.name()
-                        + "? No server can be rolled back afterwards.");
-        int version;
-        try (var reader = cluster.statusReader(timeout.orElse(TIMEOUT))) {
-            version = reader.finishUpgrade(upgradedLeader(reader.read()));
+        if (!dryRun) {
+            prompt.confirm(
+                    "Finish the upgrade of "
+                            + cluster.name()
+                            + "? No server can be rolled back afterwards.");
         }
-        out().println(
-                        output.isJson()
-                                ? JsonNodeFactory.instance
-                                        .objectNode()
-                                        .put("clusterVersion", version)
-                                        .toPrettyString()
-                                : "The cluster version is " + version + ".");
-        out().flush();
-        return 0;
+        try (var reader = cluster.statusReader(timeout.orElse(TIMEOUT))) {
+            ServerStatus leader = upgradedLeader(reader.read());
+            if (dryRun) {
+                return display.dryRun(
+                        cluster.name(),
+                        leader.versions().stream()
+                                .filter(now -> now.cluster() < now.server())
+                                .map(
+                                        now ->
+                                                "raise the cluster version to "
+                                                        + now.server()
+                                                        + " (cannot be undone)")
+                                .toList());
+            }
+            int version = reader.finishUpgrade(leader);
+            display.report(
+                    Map.of("clusterVersion", version), "The cluster version is " + version + ".\n");
+            return 0;
+        }
     }
 
     /** The leader asks every member again; a leader of the first release could not. */

@@ -158,6 +158,29 @@ public final class LocalCluster {
             Place place, Shape shape, InstantSource clock, RandomGenerator random)
             throws IOException {
         PrivateFolder.make(place.folder());
+        LocalCluster cluster = layOut(place, shape, random);
+        if (!cluster.exists() && !RestoredCluster.isUnfinished(place.folder())) {
+            ClusterDeletion.recordEarlierFiles(place.folder());
+        }
+        cluster.writeFiles(clock);
+        cluster.layout.save(place.folder());
+        return cluster;
+    }
+
+    /** The cluster that {@link #openOrCreate} would return. No file is written. */
+    public static LocalCluster plan(Place place, Shape shape, RandomGenerator random)
+            throws IOException {
+        RestoredCluster.refuseUnfinished(place.folder());
+        return layOut(place, shape, random);
+    }
+
+    /** False for a new cluster that is only planned. */
+    public boolean exists() throws IOException {
+        return ClusterLayout.find(folder).isPresent();
+    }
+
+    private static LocalCluster layOut(Place place, Shape shape, RandomGenerator random)
+            throws IOException {
         var existing = ClusterLayout.find(place.folder());
         var ports = new FreePorts(random);
         ClusterLayout layout;
@@ -174,14 +197,7 @@ public final class LocalCluster {
         if (layout.uplink() && !layout.hasRealNodes()) {
             throw new ConfigException("--uplink needs --runtime containerd");
         }
-        layout = layout.withEtcd(ports);
-        var cluster = new LocalCluster(place.folder(), place.launcher(), layout);
-        if (existing.isEmpty() && !RestoredCluster.isUnfinished(place.folder())) {
-            ClusterDeletion.recordEarlierFiles(place.folder());
-        }
-        cluster.writeFiles(clock);
-        layout.save(place.folder());
-        return cluster;
+        return new LocalCluster(place.folder(), place.launcher(), layout.withEtcd(ports));
     }
 
     private static void refuseOtherSize(

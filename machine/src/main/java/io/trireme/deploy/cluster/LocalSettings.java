@@ -8,6 +8,8 @@ import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.config.SettingsCopy;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,10 +32,24 @@ public final class LocalSettings {
      */
     public static boolean change(LocalCluster cluster, Map<String, String> set, List<String> unset)
             throws IOException {
+        List<ConfigText> changed = plan(cluster, set, unset);
+        for (ConfigText text : changed) {
+            ServerFile.save(text);
+        }
+        return !changed.isEmpty();
+    }
+
+    /** The files that {@link #change} would write. The cluster need not exist yet. */
+    public static List<ConfigText> plan(
+            LocalCluster cluster, Map<String, String> set, List<String> unset) throws IOException {
         Stream.concat(set.keySet().stream(), unset.stream()).forEach(LocalSettings::requireUserKey);
         var changed = new ArrayList<ConfigText>();
         for (var server : cluster.layout().servers()) {
-            ConfigText before = ConfigText.read(cluster.configurationFile(server.name()));
+            Path file = cluster.configurationFile(server.name());
+            ConfigText before =
+                    Files.exists(file)
+                            ? ConfigText.read(file)
+                            : ServerFile.generate(cluster, server);
             ConfigText after = before;
             for (String key : unset) {
                 if (!before.entries().containsKey(key)) {
@@ -51,10 +67,7 @@ public final class LocalSettings {
                 changed.add(after);
             }
         }
-        for (ConfigText text : changed) {
-            ServerFile.save(text);
-        }
-        return !changed.isEmpty();
+        return changed;
     }
 
     private static void requireNoClusterSetting(ServerConfig server, Set<String> keys) {

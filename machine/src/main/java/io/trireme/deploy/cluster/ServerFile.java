@@ -70,7 +70,7 @@ final class ServerFile {
      */
     static List<String> write(LocalCluster cluster, Member server) throws IOException {
         Path file = cluster.configurationFile(server.name());
-        var generated = new ConfigText(file, HEADER + text(cluster, server));
+        ConfigText generated = generate(cluster, server);
         Optional<Path> model =
                 Stream.concat(Stream.of(server), cluster.layout().servers().stream())
                         .map(one -> cluster.configurationFile(one.name()))
@@ -92,6 +92,11 @@ final class ServerFile {
             save(text);
         }
         return existed ? differing.stream().filter(present::containsKey).toList() : List.of();
+    }
+
+    static ConfigText generate(LocalCluster cluster, Member server) {
+        return new ConfigText(
+                cluster.configurationFile(server.name()), HEADER + text(cluster, server));
     }
 
     static void save(ConfigText text) throws IOException {

@@ -61,11 +61,23 @@ public final class Join {
         this.addressChosen = addressChosen;
     }
 
-    public void run() throws IOException, InterruptedException {
-        if (spec.server() && token.serverProof().isEmpty()) {
-            throw new ConfigException(
-                    "this is a worker's token, which cannot join a server; add --agent-only, or get another with `trireme token create --server`");
+    /** Checks the cluster, the token and the machine, and describes what {@link #run} would do. */
+    public String plan() throws IOException, InterruptedException {
+        requireSuitableToken();
+        boolean resuming = !installRecord().isNew(machine.files());
+        if (resuming && isConfigured()) {
+            return "%s is already set up, and would start its services with the cluster at %s."
+                    .formatted(spec.name(), through);
         }
+        var _ = prepare(resuming);
+        String server = spec.agent() ? "a server and a node" : "a server";
+        return "%s (%s) would join the cluster at %s as %s."
+                .formatted(
+                        spec.name(), spec.address(), through, spec.server() ? server : "a worker");
+    }
+
+    public void run() throws IOException, InterruptedException {
+        requireSuitableToken();
         InstallRecord record = installRecord();
         boolean resuming = !record.isNew(machine.files());
         boolean configured = resuming && isConfigured();
@@ -91,6 +103,13 @@ public final class Join {
                             return true;
                         },
                         this::undo);
+    }
+
+    private void requireSuitableToken() {
+        if (spec.server() && token.serverProof().isEmpty()) {
+            throw new ConfigException(
+                    "this is a worker's token, which cannot join a server; add --worker, or get another with `trireme token create --server`");
+        }
     }
 
     /** After a CA rotation, a token of the same cluster has another hash than the first one. */

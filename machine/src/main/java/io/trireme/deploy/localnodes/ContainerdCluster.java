@@ -28,6 +28,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -226,6 +227,13 @@ public final class ContainerdCluster {
             }
             staged.keep();
             staged.names().forEach(name -> progress.accept(name, "imported"));
+        }
+    }
+
+    /** Checks an archive as {@link #importImages} does, and returns the names of its images. */
+    public SortedSet<String> imageNames(Path archive) throws IOException, InterruptedException {
+        try (var staged = images.stage(archive)) {
+            return staged.names();
         }
     }
 

@@ -15,7 +15,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** Starts, controls and advances the cluster's operation. Any server may do so, at any time. */
 public final class Operations implements TaskSource {
@@ -170,13 +169,7 @@ public final class Operations implements TaskSource {
      * @throws RejectedException if no operation is active, or it cannot be undone
      */
     public void control(Control control, String user) {
-        Function<Transitions, Progress> change =
-                switch (control) {
-                    case PAUSE -> Transitions::pause;
-                    case RESUME -> Transitions::resume;
-                    case ABORT -> state -> state.abort(user);
-                    case ABANDON -> state -> state.abandon(user);
-                };
+
         while (true) {
             Version before = stored.read(Consistency.LINEARIZABLE);
             Operation operation =
@@ -184,7 +177,7 @@ public final class Operations implements TaskSource {
                             .filter(Operation::active)
                             .orElseThrow(
                                     () -> new RejectedException("no operation is in progress"));
-            if (update(before, change.apply(operation.transitions())).isPresent()) {
+            if (update(before, operation.transitions().after(control, user)).isPresent()) {
                 return;
             }
         }

@@ -1,10 +1,14 @@
 package io.trireme.deploy.operations;
 
 import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.operations.OperationRoutes.Found;
 import io.trireme.deploy.operations.OperationRoutes.Offer;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** The calls of {@link OperationRoutes}. */
@@ -38,6 +42,18 @@ public record OperationsClient(AdminClient json) implements TaskSource {
                         Found.class)
                 .operation()
                 .orElseThrow();
+    }
+
+    /** Describes what {@link #control} would do. It only reads, so it works with every release. */
+    public List<String> preview(Operations.Control control)
+            throws IOException, InterruptedException {
+        OperationStatus status =
+                find("").filter(one -> one.progress().phase().active())
+                        .orElseThrow(() -> new RejectedException("no operation is in progress"));
+        var steps =
+                new ArrayList<>(new Transitions(lastPlan(), status.progress()).preview(control));
+        steps.addFirst(control.name().toLowerCase(Locale.ROOT) + " the " + status.summary());
+        return steps;
     }
 
     /** Claims the machine's task if it has one. */

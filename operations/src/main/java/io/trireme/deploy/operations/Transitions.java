@@ -5,6 +5,8 @@ import io.trireme.deploy.operations.Progress.Current;
 import io.trireme.deploy.operations.Progress.Phase;
 import io.trireme.deploy.operations.Task.Place;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -115,6 +117,28 @@ record Transitions(Plan plan, Progress now) {
             return undoFrom(now.plusNotUndone(task.machine()), now.index() - 1);
         }
         return fail(reason);
+    }
+
+    Progress after(Operations.Control control, String user) {
+        return switch (control) {
+            case PAUSE -> pause();
+            case RESUME -> resume();
+            case ABORT -> abort(user);
+            case ABANDON -> abandon(user);
+        };
+    }
+
+    /** The steps that would run after a control, if none fails. */
+    List<String> preview(Operations.Control control) {
+        var steps = new ArrayList<String>();
+        var next = new Transitions(plan, after(control, ""));
+        while (next.now.phase().active() && (!next.now.paused() || next.now.current().running())) {
+            steps.add(
+                    (next.now.phase() == Phase.UNDOING ? "undo: " : "")
+                            + next.step().description());
+            next = new Transitions(plan, next.done());
+        }
+        return steps;
     }
 
     Progress pause() {

@@ -97,13 +97,13 @@ public final class CaRotation implements StatusSource, OperationKind, OperationL
         if (!parameters.containsKey(RotationPlans.FINISH)) {
             if (pending && !force) {
                 throw new ConfigException(
-                        "the last CA rotation awaits --finish; pass --force to replace its keys too");
+                        "the last CA rotation awaits its finish; pass --force to replace its keys too");
             }
             return RotationPlans.rotate(machines, cluster.archivesFirst(parameters));
         }
         if (!pending) {
             throw new ConfigException(
-                    "no CA rotation awaits --finish; run `trireme certificates rotate-ca` first");
+                    "no CA rotation awaits its finish; run `trireme certificates rotate-ca` first");
         }
         // After a finish that was abandoned, the nodes' annotations may be ahead of this server.
         List<String> lockedOut =
@@ -234,7 +234,7 @@ public final class CaRotation implements StatusSource, OperationKind, OperationL
                                 Problem.warning(
                                         "ca-rotation-unfinished",
                                         text,
-                                        "trireme certificates rotate-ca --finish"))
+                                        "trireme certificates rotate-ca finish"))
                 .toList();
     }
 

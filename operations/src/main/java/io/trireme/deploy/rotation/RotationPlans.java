@@ -123,7 +123,7 @@ public final class RotationPlans {
                 "CA rotation",
                 steps,
                 List.of(
-                        "Nothing restarts. Old certificates and tokens stay valid until `rotate-ca --finish`.",
+                        "Nothing restarts. Old certificates and tokens stay valid until `rotate-ca finish`.",
                         "Nodes that are off are skipped, and follow when they return."));
     }
 

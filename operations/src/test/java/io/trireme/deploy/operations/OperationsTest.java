@@ -193,6 +193,22 @@ final class OperationsTest {
     }
 
     @Test
+    void previewListsTheStepsThatAControlWouldLeadTo() throws Exception {
+        submit("a");
+        finish(1);
+        var _ = claim();
+        var now = new Transitions(plan, progress());
+        List<String> steps = plan.steps().stream().map(Step::description).toList();
+
+        assertEquals(List.of(steps.get(1)), now.preview(Control.PAUSE));
+        assertEquals(steps.subList(1, steps.size()), now.preview(Control.RESUME));
+        assertEquals(
+                List.of(steps.get(1), "undo: " + steps.get(1), "undo: " + steps.get(0)),
+                now.preview(Control.ABORT));
+        assertEquals(List.of(), now.preview(Control.ABANDON));
+    }
+
+    @Test
     void pauseBeginsNoFurtherTaskAndNeverTimesOut() throws Exception {
         submit("a");
         Claim running = claim();
