@@ -13,8 +13,14 @@ import io.trireme.client.ApiResponse;
 import io.trireme.client.ApiStream;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
+import io.trireme.client.kubeconfig.Credentials;
 import io.trireme.client.tls.TlsContexts;
+import io.trireme.deploy.admin.Endpoint;
+import io.trireme.deploy.admin.RemoteCluster;
 import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.status.ServerStatus;
+import io.trireme.deploy.status.ServerStatus.State;
+import io.trireme.deploy.status.StatusReader;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -30,8 +36,10 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
@@ -93,6 +101,10 @@ final class ClusterStatusIT {
                 "subjects":[{"kind":"ServiceAccount","name":"operator","namespace":"default"}]}
                 """);
         rejectsBadRequests(survivor);
+        await().atMost(LIMIT)
+                .until(
+                        () -> statesThrough(survivor, operator),
+                        List.of(State.UP, State.UP, State.UP)::equals);
         Watch documents = watch(survivor, CLUSTER);
         Watch events = watch(survivor, EVENTS);
         documents.awaitLine(line -> line.at("/writes/p99Millis").asDouble(0) > 0);
@@ -113,6 +125,7 @@ final class ClusterStatusIT {
         events.awaitLine(event -> is(event, "quorum-lost"));
         agesKeepGrowing(survivor, leader);
         authorizes(survivor, operator, other);
+        assertEquals(2, Collections.frequency(statesThrough(survivor, operator), State.DOWN));
 
         start(leader);
         events.awaitLine(event -> is(event, "quorum-restored"));
@@ -157,6 +170,26 @@ final class ClusterStatusIT {
                                         member::toString);
                             }
                         });
+    }
+
+    /** The servers' states for a user who calls only one of them. */
+    private List<State> statesThrough(String name, String token) throws Exception {
+        var user =
+                new Credentials.Snapshot(
+                        TlsContexts.trusting(Files.readAllBytes(cluster.admin().ca())),
+                        Map.of("authorization", "Bearer " + token));
+        var remote =
+                new RemoteCluster(
+                        new Endpoint(List.of(address(name)), () -> user, Optional.empty()), LIMIT);
+        var found =
+                await().atMost(LIMIT)
+                        .ignoreExceptions()
+                        .until(remote::servers, all -> all.size() == 3);
+        found.forEach(
+                server -> assertEquals(address(name), server.endpoint().servers().getFirst()));
+        try (var reader = StatusReader.of(remote, LIMIT)) {
+            return reader.read().servers().stream().map(ServerStatus::state).toList();
+        }
     }
 
     private void rejectsBadRequests(String name) throws InterruptedException {

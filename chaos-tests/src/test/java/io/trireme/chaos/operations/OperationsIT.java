@@ -1,8 +1,6 @@
 package io.trireme.chaos.operations;
 
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -11,7 +9,6 @@ import io.trireme.chaos.cluster.ClusterState;
 import io.trireme.chaos.cluster.Result;
 import io.trireme.chaos.cluster.RunningCluster;
 import io.trireme.chaos.cluster.SharedCluster;
-import io.trireme.chaos.history.Workload;
 import io.trireme.client.ApiCall;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
@@ -20,7 +17,6 @@ import io.trireme.client.tls.TlsContexts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -34,49 +30,7 @@ import javax.net.ssl.SSLContext;
 final class OperationsIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String ROUTE = "/trireme/v1/operations";
-    private static final String PLAN =
-            "{'kind':'%s','parameters':{'names':%s},'allowDowntime':false}";
-
-    @Test
-    void restartOutlivesItsCommandAndAPauseAndLosesNoWrite(RunningCluster cluster)
-            throws Exception {
-        ClusterState before = cluster.awaitStatus(ClusterState::whole, LIMIT);
-        try (var workload = Workload.start(cluster.endpoints(), "default", "restart")) {
-            long started = System.nanoTime();
-            try (var command = cluster.start("restart", "--yes", "server-1", "server-2")) {
-                assertTrue(
-                        command.awaitLine(line -> line.startsWith("[1/2]"), LIMIT).isPresent(),
-                        () -> command.lines().toString());
-            }
-            assertEquals(200, post(cluster, cluster.adminTls(), "/control", "{'control':'PAUSE'}"));
-            // The first step may be running, and take the leader away for a moment.
-            await().atMost(LIMIT)
-                    .untilAsserted(
-                            () -> {
-                                assertPrints(
-                                        "operation in progress: restart of 2 machines",
-                                        cluster.trireme("status"));
-                                assertEquals(
-                                        409,
-                                        post(
-                                                cluster,
-                                                cluster.adminTls(),
-                                                "/plan",
-                                                PLAN.formatted("restart", "''")));
-                            });
-
-            assertPrints("finished", cluster.trireme("operation resume").requireSuccess());
-
-            System.out.println("longest write pause: " + workload.longestWriteGap(started));
-            workload.judge().requireKept(10);
-        }
-        ClusterState after = cluster.awaitStatus(ClusterState::whole, LIMIT);
-        assertNotEquals(before.server("server-1").pid(), after.server("server-1").pid());
-        assertNotEquals(before.server("server-2").pid(), after.server("server-2").pid());
-        assertEquals(before.server("server-3").pid(), after.server("server-3").pid());
-        Path runner = cluster.folder().resolve("run/server-1-operation.pid");
-        await().atMost(LIMIT).until(() -> Files.notExists(runner));
-    }
+    static final String PLAN = "{'kind':'%s','parameters':{'names':%s},'allowDowntime':false}";
 
     @Test
     void serverIsNotStoppedWhileAnotherIsSilentAndAnAbortEndsTheWait(RunningCluster cluster)
@@ -104,8 +58,10 @@ final class OperationsIT {
         assertEquals(before.server(target).pid(), after.server(target).pid());
     }
 
-    @Test
-    void nodeMayOnlyAskForItsOwnTasks(RunningCluster cluster) throws Exception {
+    /** Server-3 receives the requests, so those for server-1 are forwarded. */
+    @ParameterizedTest
+    @ValueSource(strings = {"server-3", "server-1"})
+    void nodeMayOnlyAskForItsOwnTasks(String server, RunningCluster cluster) throws Exception {
         Path pki = cluster.folder().resolve("pki");
         SSLContext node =
                 TlsContexts.mutual(
@@ -113,32 +69,46 @@ final class OperationsIT {
                         pki.resolve("node-hollow-1.crt"),
                         pki.resolve("node-hollow-1.key"));
 
-        assertEquals(200, post(cluster, node, "/tasks/claim", "{'machine':'hollow-1'}"));
-        assertEquals(403, post(cluster, node, "/tasks/claim", "{'machine':'hollow-2'}"));
-        assertEquals(403, post(cluster, node, "/tasks/claim", "{'machine':'server-1'}"));
+        assertEquals(200, post(cluster, server, node, "/tasks/claim", "{'machine':'hollow-1'}"));
+        assertEquals(403, post(cluster, server, node, "/tasks/claim", "{'machine':'hollow-2'}"));
+        assertEquals(403, post(cluster, server, node, "/tasks/claim", "{'machine':'server-1'}"));
         assertEquals(
-                403, post(cluster, node, "/tasks/decline", "{'machine':'server-1','reason':''}"));
-        assertEquals(403, post(cluster, node, "/control", "{'control':'ABORT'}"));
-        assertEquals(403, post(cluster, node, "", "{}"));
+                403,
+                post(
+                        cluster,
+                        server,
+                        node,
+                        "/tasks/decline",
+                        "{'machine':'server-1','reason':''}"));
+        assertEquals(403, post(cluster, server, node, "/control", "{'control':'ABORT'}"));
+        assertEquals(403, post(cluster, server, node, "", "{}"));
     }
 
     @Test
     void badRequestsAreRejected(RunningCluster cluster) throws Exception {
         SSLContext admin = cluster.adminTls();
         assertEquals(400, post(cluster, admin, "", "{'id':"));
+        assertEquals(404, post(cluster, "server-9", admin, "", "{}"));
         assertEquals(400, post(cluster, admin, "/plan", PLAN.formatted("restart", "null")));
         assertEquals(409, post(cluster, admin, "/plan", PLAN.formatted("other", "''")));
         assertEquals(409, post(cluster, admin, "/plan", PLAN.formatted("restart", "'hollow-1'")));
     }
 
-    private static void assertPrints(String text, Result result) {
+    static void assertPrints(String text, Result result) {
         assertTrue((result.out() + result.err()).contains(text), result::describe);
     }
 
     /** Sends JSON that is written with single quotes, and returns the status. */
-    private static int post(RunningCluster cluster, SSLContext tls, String path, String body)
+    static int post(RunningCluster cluster, SSLContext tls, String path, String body)
             throws Exception {
-        var headers = new TreeMap<>(Map.of("content-type", "application/json"));
+        return post(cluster, "server-3", tls, path, body);
+    }
+
+    private static int post(
+            RunningCluster cluster, String server, SSLContext tls, String path, String body)
+            throws Exception {
+        var headers =
+                new TreeMap<>(Map.of("content-type", "application/json", "trireme-server", server));
         byte[] json = body.replace('\'', '"').getBytes(UTF_8);
         var servers = List.of(cluster.apiAddress("server-3"));
         try (var transport = new HttpTransport(HttpTransportConfig.of(servers, tls))) {
