@@ -3,6 +3,7 @@ package io.trireme.deploy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -15,12 +16,18 @@ import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.kubeconfig.Credentials;
 import io.trireme.client.tls.TlsContexts;
+import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.admin.ClientErrorException;
 import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.admin.RemoteCluster;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.status.ServerStatus;
 import io.trireme.deploy.status.ServerStatus.State;
 import io.trireme.deploy.status.StatusReader;
+import io.trireme.deploy.upgrade.Build;
+import io.trireme.deploy.upgrade.PackageFormat;
+import io.trireme.deploy.upgrade.PackageInfo;
+import io.trireme.deploy.upgrade.UpgradeClient;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -101,6 +108,7 @@ final class ClusterStatusIT {
                 "subjects":[{"kind":"ServiceAccount","name":"operator","namespace":"default"}]}
                 """);
         rejectsBadRequests(survivor);
+        forwardsAnUpload(survivor, leader);
         await().atMost(LIMIT)
                 .until(
                         () -> statesThrough(survivor, operator),
@@ -189,6 +197,26 @@ final class ClusterStatusIT {
                 server -> assertEquals(address(name), server.endpoint().servers().getFirst()));
         try (var reader = StatusReader.of(remote, LIMIT)) {
             return reader.read().servers().stream().map(ServerStatus::state).toList();
+        }
+    }
+
+    private void forwardsAnUpload(String through, String to) throws Exception {
+        Path file = Files.write(directory.resolve("package"), new byte[3 << 20]);
+        var info =
+                new PackageInfo(
+                        PackageFormat.TARBALL,
+                        PackageInfo.sha256(file),
+                        Files.size(file),
+                        Build.own(""));
+        var config = cluster.configuration(through);
+        var remote = new RemoteCluster(Endpoint.asAdmin(config.ownApi(), config.pkiDir()), LIMIT);
+        try (var client = new AdminClient(remote, remote, LIMIT)) {
+            var receiver = new UpgradeClient(client.on(to));
+            receiver.upload(file, info);
+            assertEquals(1, receiver.download(info.sha256(), info.bytes() - 1).length);
+            assertThrows(
+                    ClientErrorException.class,
+                    () -> new UpgradeClient(client.on(through)).download(info.sha256(), 0));
         }
     }
 

@@ -1,7 +1,10 @@
 package io.trireme.chaos.operations;
 
 import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaos.cluster.RunningCommand;
+import io.trireme.chaos.cluster.TriremeScript;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

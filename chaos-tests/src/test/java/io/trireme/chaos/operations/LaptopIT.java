@@ -13,10 +13,14 @@ import io.trireme.chaos.cluster.ClusterState;
 import io.trireme.chaos.cluster.Result;
 import io.trireme.chaos.cluster.RunningCluster;
 import io.trireme.chaos.cluster.SharedCluster;
+import io.trireme.chaos.cluster.TriremeScript;
 import io.trireme.chaos.history.Workload;
 
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -24,6 +28,7 @@ import tools.jackson.databind.json.JsonMapper;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.zip.ZipFile;
 
 /** Administration of the shared cluster from a {@link Laptop}. Each case undoes its changes. */
 @ExtendWith(SharedCluster.class)
@@ -105,6 +110,26 @@ final class LaptopIT {
                     .requireSuccess();
         } finally {
             cluster.trireme("addon remove laptop --yes").requireSuccess();
+        }
+    }
+
+    @Test
+    void collectsTheReportsOfEachServer(RunningCluster cluster) throws Exception {
+        run("support-bundle bundle.zip");
+        try (var zip = new ZipFile(directory.resolve("home/bundle.zip").toFile())) {
+            for (String server : cluster.servers()) {
+                var entry =
+                        zip.stream()
+                                .filter(one -> one.getName().endsWith(server + "/status.json"))
+                                .findAny()
+                                .orElseThrow();
+                assertEquals(
+                        server,
+                        JsonMapper.shared()
+                                .readTree(zip.getInputStream(entry))
+                                .path("name")
+                                .asString());
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 package io.trireme.deploy.command;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Comparators;
 
 import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.admin.Endpoint;
@@ -249,7 +250,8 @@ final class ClusterTarget {
             var cluster = new RemoteCluster(endpoint(), timeout);
             return new AdminClient(cluster, cluster, timeout);
         }
-        return StatusReader.client(() -> own().servers(StatusReader.TIMEOUT), timeout);
+        return StatusReader.client(
+                () -> own().servers(Comparators.min(timeout, StatusReader.TIMEOUT)), timeout);
     }
 
     StatusReader statusReader(Duration timeout) {

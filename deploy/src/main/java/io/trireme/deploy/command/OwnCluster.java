@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A cluster whose files are on this machine. Each call reads them again. */
+/** A cluster whose files are on this machine. */
 sealed interface OwnCluster {
     String name();
 

@@ -3,6 +3,7 @@ package io.trireme.deploy.status;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.Comparators;
 
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiUnreachableException;
@@ -66,7 +67,7 @@ public final class StatusReader implements AutoCloseable {
         return new AdminClient(
                 () -> {
                     List<Server> all = servers.servers();
-                    try (var reader = of(() -> all, TIMEOUT)) {
+                    try (var reader = of(() -> all, Comparators.min(timeout, TIMEOUT))) {
                         return all.getFirst().endpoint().at(reader.readApis());
                     }
                 },

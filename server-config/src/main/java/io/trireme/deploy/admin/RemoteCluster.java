@@ -29,6 +29,8 @@ public final class RemoteCluster implements AdminClient.Connector, ServerDiscove
     /** The named address, and then those that stand in for it. Empty until the first response. */
     private volatile List<URI> addresses = List.of();
 
+    private volatile List<Server> known = List.of();
+
     /**
      * @param named has one address, with a port
      */
@@ -53,7 +55,18 @@ public final class RemoteCluster implements AdminClient.Connector, ServerDiscove
 
     @Override
     public List<Server> servers() throws IOException, InterruptedException {
-        ApiResponse response = readCluster();
+        try {
+            known = learn(readCluster());
+        } catch (IOException e) {
+            // A watch outlasts an outage: the calls to the known servers report it.
+            if (known.isEmpty()) {
+                throw e;
+            }
+        }
+        return known;
+    }
+
+    private List<Server> learn(ApiResponse response) throws IOException {
         JsonNode cluster = AdminClient.read(response, JsonNode.class);
         HostPort entry = HostPort.parse(named.servers().getFirst().toString()).orElseThrow();
         var apis = new TreeMap<String, HostPort>();
