@@ -121,7 +121,7 @@ public final class LocalCluster {
     private static String installationHint(Place place) {
         return DefaultCluster.findPackageDirectory().isPresent()
                         && place.folder().equals(DefaultCluster.directory())
-                ? "\nThis machine is not a server either. Set it up with `sudo trireme init` or `sudo trireme join`, or run this command on a server."
+                ? "\nThis machine is not a server either. Set it up with `sudo trireme init` or `sudo trireme join`, or name a cluster with --kubeconfig."
                 : "";
     }
 
