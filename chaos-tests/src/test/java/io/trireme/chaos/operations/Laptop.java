@@ -31,25 +31,6 @@ final class Laptop {
         chmod +x trireme login
         chmod -R a+rX .
         """;
-    private static final String LOGIN =
-            """
-        #!/bin/sh
-        echo '{"apiVersion":"client.authentication.k8s.io/v1","kind":"ExecCredential","status":{"token":"%s"}}'
-        """;
-    private static final String KUBECONFIG =
-            """
-        current-context: balancer
-        contexts:
-        - {name: balancer, context: {cluster: balancer, user: me}}
-        - {name: server-2, context: {cluster: server-2, user: me}}
-        clusters:
-        - {name: balancer, cluster: {server: "%s", certificate-authority: ca.crt}}
-        - {name: server-2, cluster: {server: "%s", certificate-authority: ca.crt}}
-        users:
-        - name: me
-          user:
-            exec: {apiVersion: client.authentication.k8s.io/v1, command: ./login, interactiveMode: Never}
-        """;
 
     private Laptop() {}
 
@@ -57,11 +38,8 @@ final class Laptop {
     static TriremeScript install(Path directory, RunningCluster cluster, String token)
             throws IOException, InterruptedException {
         Files.copy(cluster.admin().ca(), directory.resolve("ca.crt"));
-        Files.writeString(directory.resolve("login"), LOGIN.formatted(token));
-        Path kubeconfig =
-                Files.writeString(
-                        directory.resolve("kubeconfig"),
-                        KUBECONFIG.formatted(cluster.balancer(), cluster.apiAddress("server-2")));
+        Files.writeString(directory.resolve("login"), login(token));
+        Path kubeconfig = Files.writeString(directory.resolve("kubeconfig"), kubeconfig(cluster));
         String checkout = TriremeScript.require().script().getParent().toString();
         var command =
                 List.of(
@@ -82,5 +60,30 @@ final class Laptop {
                         directory.resolve("home").toString(),
                         "KUBECONFIG",
                         kubeconfig.toString()));
+    }
+
+    private static String login(String token) {
+        return """
+        #!/bin/sh
+        echo '{"apiVersion":"client.authentication.k8s.io/v1","kind":"ExecCredential","status":{"token":"%s"}}'
+        """
+                .formatted(token);
+    }
+
+    private static String kubeconfig(RunningCluster cluster) throws IOException {
+        return """
+        current-context: balancer
+        contexts:
+        - {name: balancer, context: {cluster: balancer, user: me}}
+        - {name: server-2, context: {cluster: server-2, user: me}}
+        clusters:
+        - {name: balancer, cluster: {server: "%s", certificate-authority: ca.crt}}
+        - {name: server-2, cluster: {server: "%s", certificate-authority: ca.crt}}
+        users:
+        - name: me
+          user:
+            exec: {apiVersion: client.authentication.k8s.io/v1, command: ./login, interactiveMode: Never}
+        """
+                .formatted(cluster.balancer(), cluster.apiAddress("server-2"));
     }
 }
