@@ -176,6 +176,8 @@ launch() {
   # Add-ons such as Longhorn look for a process named kubelet.
   local name=${java[0]} no_kubelet=' --disable[= ]([a-z-]+,)*kubelet'
   [[ $command != agent || $* =~ $no_kubelet ]] || name=$(kubelet_name "$lib" "${java[0]}")
+  local main=Trireme
+  [[ $command != up || -z ${TRIREME_AOT_OUTPUT:-} ]] || main=CommandTraining
   exec -a "$name" "${java[@]}" "-Dtrireme.home=$home" "-Dtrireme.launcher=$home/trireme" "${options[@]}" \
-    -cp "$(class_path "$command" "$lib")" io.trireme.deploy.Trireme "$@"
+    -cp "$(class_path "$command" "$lib")" "io.trireme.deploy.$main" "$@"
 }
