@@ -48,8 +48,9 @@
     <google-java-format.version>1.37.0</google-java-format.version>
     <!-- JVMs that a module's integration tests run in, side by side; those that mostly wait have more. -->
     <it.forks>1</it.forks>
-    <!-- The optimizing compiler (4) takes almost half of the unit tests' CPU time. Only long runs repay it. -->
-    <test.jit.level>1</test.jit.level>
+    <!-- Limits the optimizing compiler. The profiles of long runs, which repay it, leave this empty.
+         The JVM would announce the file on standard output, which belongs to Surefire. -->
+    <test.jit.args>-XX:+UnlockDiagnosticVMOptions -XX:-DisplayVMOutput "-XX:CompilerDirectivesFile=${maven.multiModuleProjectDirectory}/build/jit.json"</test.jit.args>
     <!-- The last: keys in memory need no 10,000 rounds of encryption; as in the script trireme. -->
     <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -Dkeystore.pkcs12.keyPbeIterationCount=1 ${test.hang.args}</test.jvm.args>
     <!-- A clean-up that hangs is interrupted, and every timeout prints all threads. -->
@@ -58,6 +59,16 @@
     <error-prone.arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:MissingSummary:OFF -Xep:InlineMeSuggester:OFF -Xep:EqualsGetClass:OFF</error-prone.arg>
     <format.skip>false</format.skip>
     <aot.skip>false</aot.skip>
+    <!-- Unlike maven.test.skip, this keeps the test jars, without which other modules do not resolve. -->
+    <test.compile.skip>${maven.test.skip}</test.compile.skip>
+    <maven.test.skip>false</maven.test.skip>
+    <!-- The lane of build/tests.sh in which a module's integration tests run. -->
+    <skipITs>${lane.others.skip}</skipITs>
+    <lane.others.skip>false</lane.others.skip>
+    <lane.clusters.skip>false</lane.clusters.skip>
+    <!-- For a Maven on an older JDK, which uses the toolchain; see the profile jdk-25. -->
+    <maven.compiler.fork>true</maven.compiler.fork>
+    <java.executable>java</java.executable>
   </properties>
 
   <!-- A dependency needs a reason, here. -->
@@ -198,7 +209,6 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
           <configuration>
-            <fork>true</fork>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
@@ -229,11 +239,14 @@
               <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
             </annotationProcessorPaths>
           </configuration>
+          <executions>
+            <execution><id>default-testCompile</id><configuration><skip>${test.compile.skip}</skip></configuration></execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvm.args} -Xmx1g -XX:TieredStopAtLevel=${test.jit.level}</argLine>
+            <argLine>${test.jvm.args} -Xmx1g ${test.jit.args}</argLine>
             <systemPropertyVariables>
               <logback.configurationFile>${maven.multiModuleProjectDirectory}/build/logback-test.xml</logback.configurationFile>
             </systemPropertyVariables>
@@ -243,8 +256,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version>
           <configuration>
-            <!-- Hardly any of their code becomes hot enough to repay an optimizing compiler. -->
-            <argLine>${test.jvm.args} -Xmx1536m -XX:TieredStopAtLevel=1</argLine>
+            <argLine>${test.jvm.args} -Xmx1536m ${test.jit.args}</argLine>
             <forkCount>${it.forks}</forkCount>
             <systemPropertyVariables>
               <logback.configurationFile>${maven.multiModuleProjectDirectory}/build/logback-test.xml</logback.configurationFile>
@@ -264,14 +276,13 @@
         <executions>
           <execution>
             <goals><goal>select-jdk-toolchain</goal></goals>
-            <!-- Even if Maven itself runs in it: exec-maven-plugin would else take the default java. -->
-            <configuration><version>[25,26)</version><useJdk>Never</useJdk></configuration>
+            <configuration><version>[25,26)</version></configuration>
           </execution>
         </executions>
       </plugin>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId></plugin>
       <plugin>
-        <!-- google-java-format needs Java 25 to read our sources, so it runs in the toolchain's JVM,
+        <!-- google-java-format needs Java 25 to read our sources, so it runs in a JVM of its own,
              once for the whole tree, from build/Format.java. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <inherited>false</inherited>
@@ -296,7 +307,7 @@
         <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
         <inherited>false</inherited>
         <configuration>
-          <executable>java</executable>
+          <executable>${java.executable}</executable>
           <skip>${format.skip}</skip>
         </configuration>
         <executions>
@@ -327,6 +338,45 @@
         <format.skip>true</format.skip>
         <aot.skip>true</aot.skip>
       </properties>
+    </profile>
+    <profile>
+      <!-- One warm javac in Maven's JVM compiles all modules. .mvn/jvm.config opens it to Error Prone. -->
+      <id>jdk-25</id>
+      <activation><jdk>[25,26)</jdk></activation>
+      <properties>
+        <maven.compiler.fork>false</maven.compiler.fork>
+        <java.executable>${java.home}/bin/java</java.executable>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-toolchains-plugin</artifactId>
+            <executions><execution><id>default</id><phase>none</phase></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Nothing up to test-compile writes a file, so several Mavens can test one build at a time.
+           They must still pass these phases: only then does Maven 3 find a module's classes. -->
+      <id>built</id>
+      <properties>
+        <format.skip>true</format.skip>
+        <protobuf.skip>true</protobuf.skip>
+        <maven.antrun.skip>true</maven.antrun.skip>
+        <maven.main.skip>true</maven.main.skip>
+        <mdep.skip>true</mdep.skip>
+        <exec.skip>true</exec.skip>
+        <test.compile.skip>true</test.compile.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId>
+            <configuration><skip>true</skip></configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

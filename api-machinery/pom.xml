@@ -69,7 +69,7 @@
           <execution>
             <id>write-descriptions</id><phase>process-classes</phase><goals><goal>exec</goal></goals>
             <configuration>
-              <executable>java</executable>
+              <executable>${java.executable}</executable>
               <arguments>
                 <argument>${project.basedir}/build/Descriptions.java</argument>
                 <argument>${project.build.directory}/tools/client-java-api.jar</argument>

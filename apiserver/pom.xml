@@ -45,7 +45,7 @@
       <properties>
         <fuzz.runs>150000</fuzz.runs>
         <fuzz.seed>1</fuzz.seed>
-        <test.jit.level>4</test.jit.level>
+        <test.jit.args/>
       </properties>
       <build>
         <plugins>

@@ -11,6 +11,7 @@
   <artifactId>chaos-tests</artifactId>
   <description>Faults against real processes, histories checked</description>
   <properties>
+    <skipITs>${lane.clusters.skip}</skipITs>
     <!-- Scenarios that verify leaves out; the profile chaos runs them too. -->
     <faults.groups.excluded>add-ons,chaos,overload,systemd,upgrade</faults.groups.excluded>
   </properties>

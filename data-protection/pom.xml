@@ -10,18 +10,12 @@
   </parent>
   <artifactId>data-protection</artifactId>
   <description>Backups, the archive, history and undelete, encryption at rest, and the import</description>
-  <properties>
-    <!-- Its unit tests generate many RSA keys, which is several times slower without that compiler. -->
-    <test.jit.level>4</test.jit.level>
-  </properties>
   <dependencies>
     <dependency><groupId>io.trireme</groupId><artifactId>server-config</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>server-config</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <dependency><groupId>io.trireme</groupId><artifactId>apiserver</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <dependency><groupId>io.trireme</groupId><artifactId>api-machinery</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

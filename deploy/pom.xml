@@ -11,9 +11,8 @@
   <artifactId>deploy</artifactId>
   <description>The trireme command, the embedded control plane, packages and units</description>
   <properties>
+    <skipITs>${lane.clusters.skip}</skipITs>
     <it.forks>2</it.forks>
-    <!-- Its unit tests generate many RSA keys, which is several times slower without that compiler. -->
-    <test.jit.level>4</test.jit.level>
     <!-- All jars that `./trireme` runs on are in lib/ of it; `./trireme build` makes a new one aside. -->
     <dist>${project.build.directory}/dist</dist>
   </properties>
@@ -28,10 +27,7 @@
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>compile</scope></dependency>
     <!-- For ControlPlaneExtension. Its users bring JUnit, which must stay out of the distribution. -->
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
-    <dependency><groupId>io.trireme</groupId><artifactId>serving</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <dependency><groupId>io.trireme</groupId><artifactId>server-config</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>data-protection</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <dependency><groupId>io.trireme</groupId><artifactId>operations</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>machine</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>apiserver</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>api-machinery</artifactId><type>test-jar</type><scope>test</scope></dependency>
@@ -98,6 +94,12 @@
             </configuration>
           </execution>
           <execution>
+            <id>own-jar</id><phase>package</phase><goals><goal>run</goal></goals>
+            <configuration>
+              <target><copy file="${project.build.directory}/${project.build.finalName}.jar" todir="${dist}/lib"/></target>
+            </configuration>
+          </execution>
+          <execution>
             <id>rocksdb-for-this-platform</id><phase>package</phase><goals><goal>run</goal></goals>
             <configuration>
               <target>
@@ -107,7 +109,7 @@
                 <condition property="native" value="librocksdbjni-osx-arm64.jnilib"><os family="mac" arch="aarch64"/></condition>
                 <property name="native" value="librocksdbjni-*"/>
                 <basename property="rocksdb.file" file="${org.rocksdb:rocksdbjni:jar}"/>
-                <zip destfile="${dist}/lib/${rocksdb.file}">
+                <zip destfile="${dist}/lib/${rocksdb.file}" modificationtime="${project.build.outputTimestamp}">
                   <zipfileset src="${org.rocksdb:rocksdbjni:jar}" excludes="librocksdbjni-*"/>
                   <zipfileset src="${org.rocksdb:rocksdbjni:jar}" includes="${native}"/>
                 </zip>
@@ -137,10 +139,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
-        <configuration><outputDirectory>${dist}/lib</outputDirectory></configuration>
       </plugin>
     </plugins>
   </build>

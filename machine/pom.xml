@@ -10,15 +10,10 @@
   </parent>
   <artifactId>machine</artifactId>
   <description>Installation, host checks and local clusters</description>
-  <properties>
-    <!-- Its unit tests generate many RSA keys, which is several times slower without that compiler. -->
-    <test.jit.level>4</test.jit.level>
-  </properties>
   <dependencies>
     <dependency><groupId>io.trireme</groupId><artifactId>operations</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>operations</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>apiserver</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <dependency><groupId>io.trireme</groupId><artifactId>api-machinery</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>

@@ -10,16 +10,10 @@
   </parent>
   <artifactId>operations</artifactId>
   <description>Status, and the plans that change a running cluster</description>
-  <properties>
-    <!-- Its unit tests generate many RSA keys, which is several times slower without that compiler. -->
-    <test.jit.level>4</test.jit.level>
-  </properties>
   <dependencies>
     <dependency><groupId>io.trireme</groupId><artifactId>data-protection</artifactId></dependency>
-    <dependency><groupId>io.trireme</groupId><artifactId>server-config</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>serving</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>apiserver</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <dependency><groupId>io.trireme</groupId><artifactId>api-machinery</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -11,6 +11,7 @@
   <artifactId>raft-store</artifactId>
   <description>Replicated, ordered, multi-version key-value store on Apache Ratis and RocksDB</description>
   <properties>
+    <skipITs>${lane.clusters.skip}</skipITs>
     <it.forks>3</it.forks>
     <faults.groups.excluded>chaos</faults.groups.excluded>
   </properties>
@@ -67,7 +68,7 @@
       <properties>
         <simulation.seeds>1000000</simulation.seeds>
         <simulation.first>1</simulation.first>
-        <test.jit.level>4</test.jit.level>
+        <test.jit.args/>
       </properties>
       <build>
         <plugins>

@@ -10,10 +10,6 @@
   </parent>
   <artifactId>server-config</artifactId>
   <description>Settings and PKI</description>
-  <properties>
-    <!-- Its unit tests generate many RSA keys, which is several times slower without that compiler. -->
-    <test.jit.level>4</test.jit.level>
-  </properties>
   <dependencies>
     <dependency><groupId>io.trireme</groupId><artifactId>raft-store</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>apiserver</artifactId></dependency>

@@ -10,10 +10,6 @@
   </parent>
   <artifactId>server</artifactId>
   <description>One server, wired by hand, and the console</description>
-  <properties>
-    <!-- Its unit tests generate many RSA keys, which is several times slower without that compiler. -->
-    <test.jit.level>4</test.jit.level>
-  </properties>
   <dependencies>
     <dependency><groupId>io.trireme</groupId><artifactId>operations</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>metrics-server</artifactId></dependency>
