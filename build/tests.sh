@@ -1,14 +1,17 @@
 # shellcheck shell=bash
 # The command `./trireme test`. Sourced; its functions run in the root of the checkout.
 
+results=target/tests
+
 test_help() {
   cat <<'HELP'
-Usage: ./trireme test [--quick] [MAVEN_ARGUMENT...]
+Usage: ./trireme test [--quick] [MAVEN_OPTION...]
 Runs the tests that this user can run, and names those that it left out.
 
   --quick   unit tests only; needs a JDK 25 and nothing else
 
 Without --quick it needs Linux, and installs missing programs. As root it runs all that CI runs.
+The logs and the time of each test class are in target/tests.
 HELP
 }
 
@@ -59,12 +62,6 @@ need_from_conda_forge() {
   micromamba create -q -y -p "$PWD/target/tools/$1" -c conda-forge "$2"
 }
 
-lint() {
-  (cd server && npm ci --ignore-scripts --no-audit --no-fund && npm test)
-  find trireme .ci build deploy/packaging ./*/src -type f \
-    \( -name '*.sh' -o ! -path '*/src/*' -perm -u+x \) -exec shellcheck -x {} +
-}
-
 # left_out REASON TEXT FIND_ARGUMENT...: names the test classes whose sources or reports contain the text
 left_out() {
   local reason=$1 text=$2 classes
@@ -76,42 +73,127 @@ left_out() {
   sed -E 's/(\$[^/]*)?\.[a-z]+$//; s/.*[./]//' <<<"$classes" | sort -u | xargs | fold -s -w 100 | sed 's/^/  /'
 }
 
-run_tests() {
-  local argument quick='' status=0 sources='*.java' maven=(mvn -B -ntp -T 2 verify) groups=''
-  for argument; do
-    case $argument in
-      -h | --help) test_help; return ;;
-      --quick) quick=1 sources='*Test.java' ;;
-      -Dgroups=*) groups="(${argument#*=})" groups=${groups//,/|} ;;
-      *) maven+=("$argument") ;;
-    esac
-  done
-  [ -n "$quick" ] || [ "$(uname)" = Linux ] || fail "these tests need Linux; run: ./trireme test --quick"
-  if [ -n "$quick" ]; then
-    need_jdk
-    command -v mvn >/dev/null || download_maven
-    # The distribution that a local cluster runs on stays as it is.
-    maven+=(-Dquick -DskipITs -Dsimulation.seeds=200 "-Ddist=$PWD/deploy/target/quick-dist")
-    groups="${groups:+$groups&}!root&!linux"
+# start STEP COMMAND...: runs build/step in the background, as a process group that stop_steps can end.
+# Linux shares the CPU among sessions first, so in a session of its own a step is not starved by another's threads.
+start() {
+  touch "$results/$1.counts" "$results/$1.failed" # until the step has succeeded
+  if command -v setsid >/dev/null; then
+    # A background job would ignore these signals, and tests send them.
+    (trap - INT QUIT && exec setsid build/step "$results" "$@") </dev/null 9>&- &
   else
-    need_build_programs
-    need_test_programs
-    [[ $groups != *add-ons* ]] || need_add_on_programs
-    [[ $groups != *systemd* ]] || [ "$(id -u)" != 0 ] || need mmdebstrap "it builds Debian machines" mmdebstrap
-    # Debian has no S3 server, and not everybody has micromamba.
-    PATH=$PATH:$PWD/target/tools/minio/bin
-    (need_from_conda_forge minio minio-server) || groups="${groups:+$groups&}!minio"
-    lint
-    [ "$(id -u)" = 0 ] || groups="${groups:+$groups&}!root"
+    set -m
+    build/step "$results" "$@" </dev/null 9>&- &
+    set +m
   fi
-  mkdir -p target
-  touch target/tests-started
-  # The store's tests mostly wait, so other modules are built beside them. Maven warns that the
-  # toolchains plugin does not call itself thread-safe; what it shares between modules is.
-  "${maven[@]}" ${groups:+"-Dgroups=$groups"} || status=$?
+}
 
+# Waits until the tests' JVMs have stopped their clusters, for a minute at most.
+stop_steps() {
+  local group running deadline=$((SECONDS + 60))
+  running=$(jobs -p)
+  for group in $running; do kill -- "-$group" 2>/dev/null || true; done
+  for group in $running; do
+    while kill -0 -- "-$group" 2>/dev/null && [ "$SECONDS" -lt "$deadline" ]; do sleep 0.2; done
+    kill -KILL -- "-$group" 2>/dev/null || true
+  done
+}
+
+succeeded() { [ ! -e "$results/$1.failed" ]; }
+
+# finish STATUS: prints the last line and exits. A step that failed without a failed test counts as one failure.
+finish() {
+  local file step passed=0 failed=0 skipped=0 run bad left before
+  stop_steps
+  for file in "$results"/*.counts; do
+    [ -e "$file" ] || continue
+    step=$(basename "$file" .counts) before=$failed
+    while read -r run bad left; do
+      passed=$((passed + run - bad - left)) failed=$((failed + bad)) skipped=$((skipped + left))
+    done <"$file"
+    if succeeded "$step"; then continue; fi
+    [ "$failed" != "$before" ] || failed=$((failed + 1))
+    echo "trireme: FAILED: $step; see $results/$step.log"
+    head -n 50 "$results/$step.failed"
+  done
+  [ "$1" = 0 ] || [ "$failed" != 0 ] || failed=1
+  echo "trireme: took $((SECONDS / 60)) min $((SECONDS % 60)) s; the logs and times are in $results"
+  echo "$passed passed, $failed failed, $skipped skipped"
+  exit $(($1 ? $1 : failed > 0))
+}
+
+# Leaves what `./trireme build` leaves. The training runs alone, because a busy machine gives weaker profiles.
+update_distribution() {
+  [ -d "${dist:?}.new" ] || return 0
+  if [ -f "$dist/aot/server.aot" ] && diff -r "$dist/lib" "$dist.new/lib" >/dev/null &&
+    [ -z "$(find "$dist/lib" "$JAVA_HOME/release" build/train deploy/packaging/launch.sh -newer "$dist/aot")" ]; then
+    rm -rf "$dist.new"
+  else
+    replace_distribution
+    start aot-caches build/train ./trireme "$dist/aot" "$results/training.log"
+    wait
+    succeeded aot-caches || { tail -n 20 "$results/training.log" | cut -c -300 || true; return 0; }
+  fi
+  touch "$dist/.built"
+}
+
+# The functions below use the variables of run_tests.
+
+exclude() { groups="${groups:+$groups&}!$1"; }
+
+# start_build DIRECTORY_OF_THE_DISTRIBUTION
+start_build() {
+  start build "${maven[@]}" -T 2 -DskipTests -DskipITs -Dformat.skip -Daot.skip "-Ddist=$1" verify
+}
+
+# start_lane NAME MAVEN_ARGUMENT...: tests module after module, whether or not the earlier ones passed
+start_lane() {
+  start "$1" "${maven[@]}" -Pbuilt --fail-never "-DtempDir=surefire-$1" ${groups:+"-Dgroups=$groups"} test-compile "${@:2}"
+}
+
+run_quick_tests() {
+  need_jdk
+  command -v mvn >/dev/null || download_maven
+  maven+=(-Dquick -Dsimulation.seeds=200)
+  exclude root
+  exclude linux
+  # The distribution that a local cluster runs on stays as it is.
+  begin_build
+  start_build "$PWD/deploy/target/quick-dist"
+  wait
+  end_build
+  succeeded build || exit 1
+  start_lane unit surefire:test
+  wait
+}
+
+run_all_tests() {
+  need_build_programs
+  begin_build
+  start_build "$dist.new"
+  start format "${maven_in_root[@]}" -N validate
+  need_test_programs
+  [[ $groups != *add-ons* ]] || need_add_on_programs
+  [[ $groups != *systemd* ]] || [ "$(id -u)" != 0 ] || need mmdebstrap "it builds Debian machines" mmdebstrap
+  # Debian has no S3 server, and not everybody has micromamba.
+  PATH=$PATH:$PWD/target/tools/minio/bin
+  (need_from_conda_forge minio minio-server) || exclude minio
+  [ "$(id -u)" = 0 ] || exclude root
+  start lint build/lint
+  wait
+  succeeded build || exit 1
+  update_distribution
+  end_build
+  # Tests of Raft clusters expect answers in real time, so only one more JVM runs beside them.
+  start_lane clusters -Dlane.others.skip failsafe:integration-test failsafe:verify
+  # In this order, a failure of one kind of test does not skip the other kind.
+  start_lane others -Dlane.clusters.skip failsafe:integration-test surefire:test failsafe:verify
+  wait
+}
+
+name_left_out() {
+  local sources="*${quick:+Test}.java"
   left_out "because the recordings of Kubernetes are not in the repository (docs/testing.md)" \
-    'no recordings' . -maxdepth 4 -name 'TEST-*.xml' -newer target/tests-started
+    'no recordings' . -maxdepth 4 -name 'TEST-*.xml' -newer "$results/build.log"
   if [[ $groups == *'!root'* ]]; then
     left_out "because namespaces, mounts and containers need root" '@Tag("root")' ./*/src/test -name "$sources"
   fi
@@ -123,5 +205,32 @@ run_tests() {
     echo "trireme: left out to save time: integration tests (*IT), linters and most simulation seeds"
   fi
   echo "trireme: the long suites run in .ci/nightly"
-  return "$status"
+}
+
+run_tests() {
+  # Two Mavens 3.8 that resume downloads would write to the same partial file.
+  local quick='' groups='' maven=(mvn -B -ntp -Dstyle.color=never -Daether.connector.resumeDownloads=false)
+  local maven_in_root=("${maven[@]}")
+  while [ $# != 0 ]; do
+    case $1 in
+      -h | --help) test_help; return ;;
+      --quick) quick=1 ;;
+      -q | --quiet) ;; # The results are read from Maven's output.
+      -Dgroups=*) groups="(${1#*=})" groups=${groups//,/|} ;;
+      -pl | --projects | -rf | --resume-from) [ $# -gt 1 ] || fail "$1 needs a module"; maven+=("$1" "$2"); shift ;;
+      -pl* | --projects=* | --resume-from=*) maven+=("$1") ;;
+      *) maven+=("$1") maven_in_root+=("$1") ;;
+    esac
+    shift
+  done
+  [ -n "$quick" ] || [ "$(uname)" = Linux ] || fail "these tests need Linux; run: ./trireme test --quick"
+  rm -rf "$results"
+  mkdir -p "$results"
+  printf 'step\tmodule\tclass\tseconds\tended after\tbusy CPU seconds of the machine\n' >"$results/times.tsv"
+  trap 'finish $?' EXIT
+  trap 'exit 129' HUP
+  trap 'exit 130' INT
+  trap 'exit 143' TERM
+  if [ -n "$quick" ]; then run_quick_tests; else run_all_tests; fi
+  name_left_out
 }

@@ -21,6 +21,11 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: sudo .ci/run
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: tests
+          path: target/tests
   nightly:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04

@@ -125,33 +125,6 @@ final class TriremeScriptTest {
         assertTrue(output.contains("trireme: building"), output);
     }
 
-    @Test
-    void quickTestsNameWhatTheyLeftOutAndKeepMavensExitCode() throws Exception {
-        Files.createDirectory(clone.resolve("bin"));
-        program(
-                "mvn",
-                """
-                echo "$@"
-                mkdir -p a/target/reports && cd a/target/reports
-                echo '<skipped message="no recordings"/>' >TEST-a.ReplayTest.xml
-                touch -t 209901010000 TEST-a.ReplayTest.xml
-                exit 3""");
-        Path tests = Files.createDirectories(clone.resolve("a/src/test"));
-        Files.writeString(tests.resolve("MountTest.java"), "@Tag(\"root\")");
-        Files.writeString(tests.resolve("PlainTest.java"), "");
-
-        var ended = run("test", "--quick", "-Dgroups=a,b");
-
-        assertEquals(3, ended.code(), ended::output);
-        for (String text :
-                List.of(
-                        "-Dgroups=(a|b)&!root&!linux\n",
-                        "need root:\n  MountTest\n",
-                        "testing.md):\n  ReplayTest\n")) {
-            assertTrue(ended.output().contains(text), ended::output);
-        }
-    }
-
     private void program(String name, String script) throws IOException {
         Path file = Files.writeString(clone.resolve("bin/" + name), "#!/bin/sh\n" + script + "\n");
         assertTrue(file.toFile().setExecutable(true));

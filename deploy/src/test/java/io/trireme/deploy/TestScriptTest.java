@@ -1,0 +1,209 @@
+package io.trireme.deploy;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+
+/** {@code ./trireme test}, with a script in place of each step's program. */
+@Tag("linux")
+@Timeout(180)
+final class TestScriptTest {
+    private static final String SUCCESS = "echo '[INFO] BUILD SUCCESS'\n";
+    private static final String PASSING =
+            """
+            echo '[INFO] --- maven-surefire-plugin:3.6.1:test (default-cli) @ node ---
+            [INFO] Tests run: 5, Failures: 0, Errors: 0, Skipped: 1, Time elapsed: 1.5 s -- in a.BTest
+            [WARNING] Tests run: 5, Failures: 0, Errors: 0, Skipped: 1'
+            """
+                    + SUCCESS;
+
+    @TempDir private Path clone;
+
+    @BeforeEach
+    void createCheckout() throws IOException {
+        for (String script :
+                List.of(
+                        "trireme",
+                        "build/jdk.sh",
+                        "build/programs.sh",
+                        "build/step",
+                        "build/tests.sh",
+                        "deploy/packaging/launch.sh")) {
+            Files.createDirectories(clone.resolve(script).getParent());
+            Files.copy(Path.of("..", script), clone.resolve(script));
+        }
+        Files.writeString(
+                clone.resolve("build/tests.sh"),
+                "need_test_programs() { :; }; need_from_conda_forge() { :; }\n",
+                StandardOpenOption.APPEND);
+        Files.createDirectories(clone.resolve("a/src/test"));
+        program(
+                "bin/mvn",
+                """
+                case $* in
+                  *' validate') exec maven/format ;;
+                  *' verify') exec maven/build ;;
+                  *lane.others.skip*) exec maven/clusters ;;
+                  *) exec maven/others "$@" ;;
+                esac""");
+        program("maven/format", SUCCESS);
+        program("maven/clusters", PASSING);
+        program("maven/others", PASSING);
+        program("build/lint", "");
+        program("build/train", "mkdir \"$2\" && cp \"$2/../lib/a.jar\" \"$2/server.aot\"");
+        buildMakes("first");
+    }
+
+    @Test
+    void addsUpTheLanesAndKeepsMavensOutputInFiles() throws Exception {
+        String output = run(0, "8 passed, 0 failed, 2 skipped");
+        assertContains(output, "node: 5 unit tests");
+        assertFalse(output.contains("[INFO]"), output);
+        assertContains(read("target/tests/others.log"), "BUILD SUCCESS");
+        assertContains(read("target/tests/times.tsv"), "others\tnode\ta.BTest\t1.5\t");
+    }
+
+    @Test
+    void aFailedTestIsShownWithItsCause() throws Exception {
+        program(
+                "maven/clusters",
+                """
+                echo '[INFO] --- failsafe:3.6.1:integration-test (default-cli) @ deploy ---
+                [ERROR] a.BIT.starts -- Time elapsed: 1 s <<< ERROR!
+                java.lang.IllegalStateException: no leader
+                \tat org.junit.Frame
+                \tat io.trireme.Frame
+                Caused by: java.io.IOException: disk full
+                [ERROR] Tests run: 3, Failures: 1, Errors: 1, Skipped: 0
+                [ERROR] Failed to execute goal'""");
+        String output = run(1, "5 passed, 2 failed, 1 skipped");
+        assertContains(
+                output,
+                "FAILED in deploy: a.BIT.starts",
+                "no leader",
+                "io.trireme.Frame",
+                "disk full");
+        assertFalse(output.contains("org.junit"), output);
+    }
+
+    /** After a crashed fork, a lane's Maven exits with 0. */
+    @ParameterizedTest
+    @CsvSource({
+        "maven/build,    1, '0 passed, 1 failed, 0 skipped'",
+        "maven/format,   1, '8 passed, 1 failed, 2 skipped'",
+        "build/lint,     1, '8 passed, 1 failed, 2 skipped'",
+        "build/train,    1, '8 passed, 1 failed, 2 skipped'",
+        "maven/clusters, 0, '4 passed, 1 failed, 1 skipped'"
+    })
+    void aFailedStepCountsAsAFailure(String step, int code, String lastLine) throws Exception {
+        program(step, "echo the cause; exit " + code);
+        assertContains(run(1, lastLine), "the cause");
+    }
+
+    @Test
+    void cachesAreTrainedAgainOnlyForOtherJars() throws Exception {
+        String passed = "8 passed, 0 failed, 2 skipped";
+        assertContains(run(0, passed), "aot-caches");
+        assertFalse(run(0, passed).contains("aot-caches"));
+        buildMakes("second");
+        run(0, passed);
+        assertEquals("second\n", read("deploy/target/dist/aot/server.aot"));
+        assertTrue(Files.exists(clone.resolve("deploy/target/dist/.built")));
+    }
+
+    @Test
+    void aSignalEndsTheLanesAfterTheyHaveCleanedUp() throws Exception {
+        program(
+                "maven/others",
+                "exec >/dev/null 2>&1; trap ': >cleaned; exit' TERM; sleep 600 & : >running; wait");
+        var process = start("--quick");
+        try {
+            await().forever().until(() -> Files.exists(clone.resolve("running")));
+        } finally {
+            process.destroy();
+        }
+        awaitEnd(process, 143, "0 passed, 1 failed, 0 skipped");
+        assertTrue(Files.exists(clone.resolve("cleaned")));
+    }
+
+    @Test
+    void quickTestsNameWhatTheyLeftOut() throws Exception {
+        program(
+                "maven/others",
+                """
+                echo "$@"
+                mkdir -p a/target/reports && cd a/target/reports
+                echo '<skipped message="no recordings"/>' >TEST-a.ReplayTest.xml
+                touch -t 209901010000 TEST-a.ReplayTest.xml
+                exit 3""");
+        Files.writeString(clone.resolve("a/src/test/MountTest.java"), "@Tag(\"root\")");
+        Files.writeString(clone.resolve("a/src/test/PlainTest.java"), "");
+        assertContains(
+                run(1, "0 passed, 1 failed, 0 skipped", "--quick", "-Dgroups=a,b"),
+                "-Dgroups=(a|b)&!root&!linux ",
+                "need root:\n  MountTest\n",
+                "testing.md):\n  ReplayTest\n");
+        assertFalse(Files.exists(clone.resolve("deploy/target/dist")));
+    }
+
+    private void buildMakes(String jar) throws IOException {
+        program(
+                "maven/build",
+                SUCCESS + "d=deploy/target/dist.new/lib; mkdir -p $d; echo >$d/a.jar " + jar);
+    }
+
+    private void program(String name, String script) throws IOException {
+        Path file = clone.resolve(name);
+        Files.createDirectories(file.getParent());
+        assertTrue(
+                Files.writeString(file, "#!/bin/sh\n" + script + "\n")
+                        .toFile()
+                        .setExecutable(true));
+    }
+
+    private Process start(String... arguments) throws IOException {
+        var command = new ProcessBuilder("bash", clone.resolve("trireme").toString(), "test");
+        command.command().addAll(List.of(arguments));
+        command.environment().compute("PATH", (_, path) -> clone.resolve("bin") + ":" + path);
+        return command.redirectErrorStream(true)
+                .redirectOutput(clone.resolve("output").toFile())
+                .start();
+    }
+
+    private String run(int code, String lastLine, String... arguments) throws Exception {
+        return awaitEnd(start(arguments), code, lastLine);
+    }
+
+    private String awaitEnd(Process process, int code, String lastLine) throws Exception {
+        process.waitFor();
+        String output = read("output");
+        assertEquals(code, process.exitValue(), output);
+        assertEquals(lastLine, output.lines().toList().getLast(), output);
+        return output;
+    }
+
+    private String read(String file) throws IOException {
+        return Files.readString(clone.resolve(file));
+    }
+
+    private static void assertContains(String text, String... parts) {
+        for (String part : parts) {
+            assertTrue(text.contains(part), () -> part + " is missing from:\n" + text);
+        }
+    }
+}
