@@ -75,7 +75,8 @@ final class InitImportIT {
                     130, machines.type(MACHINE, CTRL_C.formatted(init, "/var/lib/trireme/store")));
             String printed = succeed(machines, init + " --timeout=20m");
 
-            assertTrue(printed.endsWith("No check failed."), printed);
+            assertTrue(printed.contains("No check failed.\n"), printed);
+            assertTrue(printed.endsWith("HA level 1 of 6."), printed);
             assertEquals(
                     "", succeed(machines, "find /var/lib -maxdepth 1 -name 'trireme-import*'"));
             String server =

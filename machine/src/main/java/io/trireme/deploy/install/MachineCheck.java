@@ -1,10 +1,13 @@
 package io.trireme.deploy.install;
 
+import io.trireme.deploy.address.Membership;
 import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.check.CheckReport;
 import io.trireme.deploy.check.ClusterCheck;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.status.Diagnosis;
+import io.trireme.deploy.status.StatusReader;
 import io.trireme.node.agent.AgentAccess;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.agent.AgentConfig.Part;
@@ -30,9 +33,35 @@ public final class MachineCheck {
     }
 
     /**
-     * The last step of {@code init} and {@code join}. It reports every failure, and throws none.
+     * The last step of {@code init} and {@code join}. On a server it ends with the cluster's
+     * health. It reports every failure, and throws none.
      */
     public Optional<CheckReport> afterInstall() throws InterruptedException {
+        Optional<CheckReport> report = checkNode();
+        try {
+            Optional<ServerConfig> server = machine.findServer();
+            if (server.isPresent()) {
+                reportHealth(server.get());
+            }
+        } catch (IOException | RuntimeException e) {
+            machine.report(
+                    "warning: cannot read the cluster's health: %s; run `trireme status`"
+                            .formatted(e.getMessage()));
+        }
+        return report;
+    }
+
+    private void reportHealth(ServerConfig server) throws IOException, InterruptedException {
+        var servers =
+                Membership.discovery(
+                        server, Endpoint.adminTls(server.pkiDir()), StatusReader.TIMEOUT);
+        try (var reader = StatusReader.of(servers, StatusReader.TIMEOUT)) {
+            Diagnosis diagnosis = Diagnosis.afterStart(reader);
+            machine.report("\n" + diagnosis.problemText() + diagnosis.summary());
+        }
+    }
+
+    private Optional<CheckReport> checkNode() throws InterruptedException {
         String kept = "The installation is complete. Fix the cause, and run `trireme check`.";
         try {
             Optional<AgentConfig> agent = machine.findAgent();
