@@ -29,6 +29,23 @@ public record ArchiveSettings(
 
     private static final Duration MIN = Duration.ofSeconds(1);
     private static final Duration MAX = Duration.ofDays(3650);
+    private static final Duration UPLOAD_INTERVAL = Duration.ofMillis(1500);
+
+    /** The constructor of 0.3.0, with the default upload interval. */
+    public ArchiveSettings(
+            Duration retention,
+            long sizeBytesMax,
+            Optional<ArchiveUrl> offSite,
+            Duration offSiteRetention,
+            Duration rehearsalInterval) {
+        this(
+                retention,
+                sizeBytesMax,
+                offSite,
+                offSiteRetention,
+                UPLOAD_INTERVAL,
+                rehearsalInterval);
+    }
 
     static ArchiveSettings load(Settings settings) {
         var loaded =
@@ -41,7 +58,7 @@ public record ArchiveSettings(
                         settings.duration("archive-url-retention", Duration.ofDays(7), MIN, MAX),
                         settings.duration(
                                 "archive-upload-interval",
-                                Duration.ofMillis(1500),
+                                UPLOAD_INTERVAL,
                                 Duration.ofMillis(250),
                                 Duration.ofMinutes(2)),
                         durationOrOff(settings, "archive-rehearsal-interval"));
