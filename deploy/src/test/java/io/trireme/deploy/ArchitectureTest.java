@@ -106,8 +106,7 @@ final class ArchitectureTest {
 
     /** Features supply their state and their problems through {@code report}. */
     @ArchTest
-    static final ArchRule statusImportsNoFeature =
-            useOnly("status", "admin|config|pki|report|wait");
+    static final ArchRule statusImportsNoFeature = useOnly("status", "admin|config|report|wait");
 
     @ArchTest
     static final ArchRule bouncyCastleStaysInPki =
