@@ -140,7 +140,7 @@ final class ArchitectureTest {
                     .haveNameMatching(".*\\.(SealedSecrets|KeyringInBackup|SettingsInBackup)");
 
     private static String packages(String alternatives) {
-        return "io.trireme.deploy.[" + alternatives + "]..";
+        return "io.trireme.deploy.(" + alternatives + ")..";
     }
 
     private static ArchRule noUse(String users, String... forbidden) {
