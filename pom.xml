@@ -357,6 +357,38 @@
       </build>
     </profile>
     <profile>
+      <!-- As a plugin of javac, Error Prone is loaded anew for each compilation, which takes seconds.
+           Maven's adapter for it loads it once. The options are those of error-prone.arg. -->
+      <id>error-prone-in-maven</id>
+      <activation><jdk>[25,26)</jdk><property><name>!quick</name></property></activation>
+      <properties><error-prone.arg>-proc:none</error-prone.arg></properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerId>javac-with-errorprone</compilerId>
+                <compilerArgs combine.children="append">
+                  <arg>-XepDisableWarningsInGeneratedCode</arg>
+                  <arg>-XepExcludedPaths:.*/target/generated-sources/.*</arg>
+                  <arg>-Xep:MissingSummary:OFF</arg>
+                  <arg>-Xep:InlineMeSuggester:OFF</arg>
+                  <arg>-Xep:EqualsGetClass:OFF</arg>
+                </compilerArgs>
+                <annotationProcessorPaths combine.self="override"/>
+              </configuration>
+              <dependencies>
+                <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></dependency>
+                <!-- Maven 3.8 does not find the component in 2.16.2, which is compiled for Java 17. -->
+                <dependency><groupId>org.codehaus.plexus</groupId><artifactId>plexus-compiler-javac-errorprone</artifactId><version>2.15.0</version></dependency>
+              </dependencies>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
       <!-- Nothing up to test-compile writes a file, so several Mavens can test one build at a time.
            They must still pass these phases: only then does Maven 3 find a module's classes. -->
       <id>built</id>
