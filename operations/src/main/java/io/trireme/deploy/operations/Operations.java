@@ -103,7 +103,7 @@ public final class Operations implements TaskSource {
         Plan plan = kind(request).plan(request.parameters(), cluster);
         if (plan.stopsServers() && !cluster.survivesStop() && !request.allowDowntime()) {
             throw new RejectedException(
-                    "with fewer than three servers, the API is down while one restarts; pass --allow-downtime to accept that");
+                    "with fewer than three servers, the API is down while one restarts, and fenced pods may stop; pass --allow-downtime to accept that");
         }
         return plan;
     }
