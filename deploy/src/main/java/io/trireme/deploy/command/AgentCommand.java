@@ -3,6 +3,7 @@ package io.trireme.deploy.command;
 import com.sun.security.auth.module.UnixSystem;
 
 import io.trireme.client.ApiClientException;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.host.AgentHints;
 import io.trireme.deploy.memory.SerialHeapLimiter;
@@ -65,7 +66,7 @@ public final class AgentCommand implements Callable<Integer> {
 
     static void requireRoot(AgentConfig config, long uid) {
         if (uid != 0 && Stream.of(AgentConfig.Part.values()).anyMatch(config::runs)) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "the agent needs root: it starts containers, mounts volumes and changes routes"
                             + " and nftables");
         }

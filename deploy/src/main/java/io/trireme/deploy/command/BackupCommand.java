@@ -1,6 +1,7 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.backup.BackupDirectory;
 import io.trireme.deploy.backups.BackupInventory;
 import io.trireme.deploy.backups.BackupRoutes;
@@ -177,7 +178,7 @@ public final class BackupCommand implements Runnable {
 
     private static String archiveOf(ServerConfig server) {
         if (!server.backups().archive().isOn()) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "this server keeps no archive; name a backup file, which `trireme backup list` lists");
         }
         return server.backups()

@@ -1,6 +1,7 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.address.Membership;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
@@ -40,7 +41,7 @@ record EtcdEndpoints(String clusterId, SequencedMap<String, HostPort> addresses,
                 .servers()
                 .forEach(server -> server.etcd().ifPresent(door -> doors.put(server.name(), door)));
         if (doors.isEmpty()) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "the cluster does not serve the etcd API yet; stop and start it");
         }
         return new EtcdEndpoints(

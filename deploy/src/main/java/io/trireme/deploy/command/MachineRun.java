@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The options and the frame that {@code init}, {@code join} and {@code leave} have in common. */
-final class MachineRun {
+final class MachineRun implements Machine.Output {
     @Mixin private ProgressDisplay display;
 
     @Option(
@@ -41,7 +41,7 @@ final class MachineRun {
 
     int run(Task task) throws IOException, InterruptedException {
         try (var machine =
-                Machine.open(MachineRun::parseAgent, this::say, timeout, InstantSource.system())) {
+                Machine.open(MachineRun::parseAgent, this, timeout, InstantSource.system())) {
             print(task.run(machine));
             return 0;
         } catch (AgentConfigException e) {
@@ -69,6 +69,16 @@ final class MachineRun {
         Duration limit =
                 Collections.max(List.of(ClusterCheck.TIMEOUT_DEFAULT, timeout.dividedBy(5)));
         return new ClusterCheck(limit, new SecureRandom(), display::progress);
+    }
+
+    @Override
+    public void progress(String line) {
+        display.progress(line);
+    }
+
+    @Override
+    public void result(String line) {
+        display.result(line);
     }
 
     /** Prints a plan or a result. */

@@ -1,5 +1,6 @@
 package io.trireme.deploy.command;
 
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.cluster.ClusterLayout;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigException;
@@ -144,7 +145,7 @@ public final class StoreMemberCommand implements Runnable {
         try (var client = StoreMembers.open(cluster, options.timeout)) {
             List<StoreMember> members = client.list();
             if (!StoreMembers.require(members, name).learner()) {
-                throw new ConfigException(name + " is already a voting member");
+                throw new RejectedException(name + " is already a voting member");
             }
             List<StoreMember> after =
                     change(client, new MemberRequest(Verb.PROMOTE, name, ""), members, options);
@@ -202,7 +203,7 @@ public final class StoreMemberCommand implements Runnable {
             List<StoreMember> members = client.list();
             StoreMember member = StoreMembers.require(members, name);
             if (!member.learner() && MemberReport.voters(members) == 1) {
-                throw new ConfigException("there is no other voting member");
+                throw new RejectedException("there is no other voting member");
             }
             var change = new MemberRequest(Verb.REMOVE, name, "");
             List<StoreMember> after = check(client, change, members, options);

@@ -19,11 +19,7 @@ import io.trireme.deploy.status.StatusTable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
-
-import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -53,9 +49,8 @@ public final class UpCommand implements Callable<Integer> {
     private static final Set<Integer> SERVER_COUNTS = new TreeSet<>(Set.of(1, 3, 5));
     private static final int NODES_MAX = 100;
 
-    @Spec private CommandSpec spec;
     @Mixin private ClusterOptions options;
-    @Mixin private JsonReport report;
+    @Mixin private ProgressDisplay display;
 
     @Option(
             names = "--servers",
@@ -93,10 +88,10 @@ public final class UpCommand implements Callable<Integer> {
 
     @Option(
             names = "--wait",
-            paramLabel = "SECONDS",
-            description =
-                    "how many seconds to wait until the cluster is ready (default: ${DEFAULT-VALUE})")
-    private int waitSeconds = 120;
+            paramLabel = "DURATION",
+            converter = WaitOption.Converter.class,
+            description = "how long to wait until the cluster is ready (default: 2m)")
+    private Duration limit = Duration.ofMinutes(2);
 
     @Option(
             names = "--join",
@@ -122,12 +117,11 @@ public final class UpCommand implements Callable<Integer> {
     @Option(names = "--machines-only", hidden = true)
     private boolean machinesOnly;
 
+    private record Report(String directory, String kubeconfig, String server) {}
+
     @Override
     public Integer call() throws IOException, InterruptedException {
-        return report.of(this::run);
-    }
 
-    private int run(ObjectNode result) throws IOException, InterruptedException {
         if (servers.isPresent() && !SERVER_COUNTS.contains(servers.get())) {
             throw new ConfigException("--servers must be 1, 3 or 5, not " + servers.get());
         }
@@ -138,7 +132,7 @@ public final class UpCommand implements Callable<Integer> {
         if (port.orElse(0) < 0 || port.orElse(0) > 65_535) {
             throw new ConfigException("--port must be from 0 to 65535, not " + port.get());
         }
-        var out = spec.commandLine().getOut();
+        var out = display.results();
         if (joining.isPresent()) {
             if (!set.isEmpty() || !unset.isEmpty()) {
                 throw new ConfigException("--join cannot be combined with --set or --unset");
@@ -148,34 +142,33 @@ public final class UpCommand implements Callable<Integer> {
             if (!runtime.equals(Optional.of(NodeRuntime.containerd))) {
                 throw new ConfigException("--machines-only needs --runtime containerd");
             }
-            start(InstantSource.system(), out);
+            start(InstantSource.system());
         } else {
             up(out);
         }
         out.flush();
         var cluster = LocalCluster.require(options.place());
-        result.put("directory", cluster.folder().toString())
-                .put("kubeconfig", cluster.kubeconfig().toString())
-                .put("server", "https://" + cluster.layout().balancer());
+        String server = "https://" + cluster.layout().balancer();
+        display.report(
+                new Report(cluster.folder().toString(), cluster.kubeconfig().toString(), server));
         return 0;
     }
 
     private void up(PrintWriter out) throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
         var clock = InstantSource.system();
-        var cluster = start(clock, out);
+        var cluster = start(clock);
         var tls = tls(cluster);
         Diagnosis diagnosis;
         try (var reader = LocalStatus.reader(cluster, tls, StatusReader.TIMEOUT)) {
-            var readiness = new ClusterReadiness(cluster, reader, tls);
+            var readiness = new ClusterReadiness(cluster, reader, limit, display::step);
             if (cluster.layout().hasRealNodes()) {
-                readiness.awaitControlPlane(
-                        Duration.ofSeconds(waitSeconds), (what, how) -> line(out, what, how));
+                readiness.awaitControlPlane();
                 try (var _ = LocalCluster.lock(cluster.folder())) {
-                    containerd(cluster, out).startAgents(tls, clock);
+                    containerd(cluster).startAgents(tls, clock);
                 }
             }
-            readiness.await(Duration.ofSeconds(waitSeconds), (what, how) -> line(out, what, how));
+            readiness.await();
             double seconds = (System.nanoTime() - startNanos) / 1e9;
             out.printf("%nReady in %.1f s.%n%n", seconds);
             diagnosis = Diagnosis.afterStart(reader).map(one -> LocalStatus.adapt(one, cluster));
@@ -194,15 +187,15 @@ public final class UpCommand implements Callable<Integer> {
         var cluster = options.local();
         try (var _ = LocalCluster.lock(cluster.folder())) {
             if (cluster.layout().hasRealNodes()) {
-                containerd(cluster, out).startJoining(server);
+                containerd(cluster).startJoining(server);
             } else {
-                line(out, server, "started, pid " + cluster.processes().startJoining(server).pid());
+                display.step(
+                        server, "started, pid " + cluster.processes().startJoining(server).pid());
             }
         }
         var tls = tls(cluster);
         try (var reader = LocalStatus.reader(cluster, tls, StatusReader.TIMEOUT)) {
-            new ClusterReadiness(cluster, reader, tls)
-                    .awaitAnswer(server, Duration.ofSeconds(waitSeconds));
+            new ClusterReadiness(cluster, reader, limit, display::step).awaitAnswer(server);
         }
         out.println(
                 "It is waiting to join. Next: "
@@ -214,12 +207,11 @@ public final class UpCommand implements Callable<Integer> {
         return TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
     }
 
-    private static ContainerdCluster containerd(LocalCluster cluster, PrintWriter out) {
-        return new ContainerdCluster(cluster, (what, how) -> line(out, what, how));
+    private ContainerdCluster containerd(LocalCluster cluster) {
+        return new ContainerdCluster(cluster, display::step);
     }
 
-    private LocalCluster start(InstantSource clock, PrintWriter out)
-            throws IOException, InterruptedException {
+    private LocalCluster start(InstantSource clock) throws IOException, InterruptedException {
         var place = options.place();
         if (runtime.equals(Optional.of(NodeRuntime.containerd))) {
             Prerequisites.require(uplink.orElse(false));
@@ -232,51 +224,44 @@ public final class UpCommand implements Callable<Integer> {
                             new Shape(servers, nodes, port, runtime, uplink),
                             clock,
                             RandomGenerator.getDefault());
-            line(out, "cluster", cluster.folder().toString());
+            display.step("cluster", cluster.folder().toString());
             if (!cluster.launcher().equals(place.launcher())) {
-                line(
-                        out,
+                display.step(
                         "build",
                         "%s, as `upgrade apply` left it; to use this command's, run `down` and delete %s"
                                 .formatted(
                                         cluster.launcher().getParent(),
                                         cluster.folder().resolve(LocalCluster.BUILDS)));
             }
-            changeSettings(cluster, out);
+            changeSettings(cluster);
             if (machinesOnly) {
-                containerd(cluster, out).startMachinesOnly();
+                containerd(cluster).startMachinesOnly();
                 return cluster;
             }
             if (cluster.layout().hasRealNodes()) {
-                containerd(cluster, out).startAllButAgents();
+                containerd(cluster).startAllButAgents();
                 return cluster;
             }
             for (String name : cluster.processes().names()) {
                 boolean running = cluster.processes().find(name).isPresent();
                 long pid = cluster.processes().start(name).pid();
-                line(out, name, (running ? "running" : "started") + ", pid " + pid);
+                display.step(name, (running ? "running" : "started") + ", pid " + pid);
             }
             return cluster;
         }
     }
 
-    private void changeSettings(LocalCluster cluster, PrintWriter out) throws IOException {
+    private void changeSettings(LocalCluster cluster) throws IOException {
         cluster.resetKeys()
-                .forEach(key -> line(out, "settings", "reset " + key + ": `up` sets this key"));
+                .forEach(key -> display.step("settings", "reset " + key + ": `up` sets this key"));
         if (LocalSettings.change(cluster, PathKeys.withAbsolutePaths(set), unset)) {
             boolean running = false;
             for (var server : cluster.layout().servers()) {
                 running |= cluster.processes().find(server.name()).isPresent();
             }
-            line(
-                    out,
+            display.step(
                     "settings",
                     running ? "saved; running servers use them after `down` and `up`" : "saved");
         }
-    }
-
-    private static void line(PrintWriter out, String what, String how) {
-        out.printf("%-18s %s%n", what, how);
-        out.flush();
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.Taint;
 import io.trireme.api.pod.Amounts;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.kubelet.CloudConfig;
@@ -124,7 +125,7 @@ final class AgentOptionsTest {
         var config = parse("--disable=kubelet,network,dns");
         AgentCommand.requireRoot(config, 0);
         var failure =
-                assertThrows(ConfigException.class, () -> AgentCommand.requireRoot(config, 1000));
+                assertThrows(RejectedException.class, () -> AgentCommand.requireRoot(config, 1000));
         assertTrue(failure.getMessage().startsWith("the agent needs root"));
     }
 }

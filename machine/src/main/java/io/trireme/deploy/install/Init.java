@@ -2,7 +2,7 @@ package io.trireme.deploy.install;
 
 import io.trireme.api.io.Durable;
 import io.trireme.api.names.IpRange;
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.ClusterTokens;
@@ -149,7 +149,7 @@ public final class Init {
         Path admin = ClusterPki.admin(files.pki()).certificate();
         for (Path used : List.of(files.store(), files.adminKubeconfig(), admin)) {
             if (MachineFiles.hasContent(used)) {
-                throw new ConfigException(
+                throw new RejectedException(
                         "%s is missing, but %s exists; restore the file, or start over with `trireme leave --force`"
                                 .formatted(files.serverConfig(), used));
             }

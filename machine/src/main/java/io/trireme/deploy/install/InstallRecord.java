@@ -1,6 +1,7 @@
 package io.trireme.deploy.install;
 
 import io.trireme.api.io.Durable;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 
 import tools.jackson.core.JacksonException;
@@ -24,13 +25,13 @@ record InstallRecord(String command, String options, String caHash) {
     /**
      * Whether this is the first run on the machine.
      *
-     * @throws ConfigException if the machine holds another installation
+     * @throws RejectedException if the machine holds another installation
      */
     boolean isNew(MachineFiles files) throws IOException {
         if (!Files.exists(files.installRecord())) {
             for (Path path : files.state()) {
                 if (MachineFiles.hasContent(path)) {
-                    throw new ConfigException(
+                    throw new RejectedException(
                             path
                                     + " exists, but neither `trireme init` nor `trireme join` created it; move it away first");
                 }
@@ -39,11 +40,11 @@ record InstallRecord(String command, String options, String caHash) {
         }
         InstallRecord found = read(files.installRecord());
         if (command.equals(found.command) && !caHash.equals(found.caHash)) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "this machine belongs to another cluster; run `trireme leave` first");
         }
         if (!withoutWorkerAddress().equals(found.withoutWorkerAddress())) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "this machine was set up by `trireme %s %s`; repeat that command, change the files in %s, or run `trireme leave` first"
                                     .formatted(
                                             found.command,

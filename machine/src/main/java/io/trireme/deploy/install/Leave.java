@@ -76,10 +76,10 @@ public final class Leave {
         Optional<NodeRemoval> node = options.force() ? Optional.empty() : NodeRemoval.find(machine);
         try {
             String cluster = clusterName(server);
-            machine.report("Cluster: " + cluster);
+            machine.result("Cluster: " + cluster);
             plan(server, node);
-            machine.report("Leaving takes these steps:");
-            steps.forEach(step -> machine.report("  - " + step.description()));
+            machine.result("Leaving takes these steps:");
+            steps.forEach(step -> machine.result("  - " + step.description()));
             if (!options.dryRun()) {
                 confirmation.ask("Take this machine out of " + cluster + "?");
                 machine.waiter().resetDeadline();
@@ -90,7 +90,7 @@ public final class Leave {
         } finally {
             node.ifPresent(NodeRemoval::close);
         }
-        machine.report(
+        machine.result(
                 options.dryRun()
                         ? "Nothing was changed (--dry-run)."
                         : options.force()
@@ -211,13 +211,13 @@ public final class Leave {
         }
         server.ifPresent(
                 config ->
-                        machine.report(
+                        machine.result(
                                 "If `trireme status` on another server still lists this machine, run there: trireme store member remove "
                                         + config.name()));
         machine.findAgent()
                 .ifPresent(
                         agent ->
-                                machine.report(
+                                machine.result(
                                         "The cluster keeps this node. If no machine will use its name, run: kubectl delete node "
                                                 + agent.nodeName()));
     }
@@ -334,7 +334,7 @@ public final class Leave {
                     server.name()
                             + " is the last server, so leaving deletes the cluster; to do that, add --delete-cluster");
         }
-        machine.report(server.name() + " is the last server: the cluster is deleted.");
+        machine.result(server.name() + " is the last server: the cluster is deleted.");
     }
 
     private void planNode(Optional<NodeRemoval> found) throws InterruptedException {

@@ -37,7 +37,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -48,9 +47,20 @@ public final class Machine implements AutoCloseable {
     private final Services services;
     private final Waiter waiter;
     private final Function<List<String>, AgentConfig> agentParser;
-    private final Consumer<String> progress;
+    private final Output output;
     private final InstantSource clock;
     private final Closeable lock;
+
+    /** The receiver of a command's lines. */
+    public interface Output {
+        /** A step or a warning. */
+        void progress(String line);
+
+        /** A plan or an outcome, which a script may read. */
+        default void result(String line) {
+            progress(line);
+        }
+    }
 
     /** The parts of the operating system that the commands use. */
     record Host(MachineFiles files, Path launcher, Services services, Closeable lock) {}
@@ -58,7 +68,7 @@ public final class Machine implements AutoCloseable {
     Machine(
             Host host,
             Function<List<String>, AgentConfig> agentParser,
-            Consumer<String> progress,
+            Output output,
             Duration timeout,
             InstantSource clock) {
         this.files = host.files();
@@ -66,20 +76,19 @@ public final class Machine implements AutoCloseable {
         this.services = host.services();
         this.waiter = new Waiter(services, timeout);
         this.agentParser = agentParser;
-        this.progress = progress;
+        this.output = output;
         this.clock = clock;
         this.lock = host.lock();
     }
 
     /**
      * @param agentParser reads the arguments of {@code trireme agent}
-     * @param progress receives a line for each step and warning
      * @param timeout for all waits of the command together
      * @throws RejectedException unless the user is root on Linux
      */
     public static Machine open(
             Function<List<String>, AgentConfig> agentParser,
-            Consumer<String> progress,
+            Output output,
             Duration timeout,
             InstantSource clock)
             throws IOException {
@@ -104,7 +113,7 @@ public final class Machine implements AutoCloseable {
         Path launcher = InstalledServices.launcher();
         Services services = new InstalledServices(files).services();
         return new Machine(
-                new Host(files, launcher, services, lock), agentParser, progress, timeout, clock);
+                new Host(files, launcher, services, lock), agentParser, output, timeout, clock);
     }
 
     MachineFiles files() {
@@ -124,7 +133,11 @@ public final class Machine implements AutoCloseable {
     }
 
     void report(String line) {
-        progress.accept(line);
+        output.progress(line);
+    }
+
+    void result(String line) {
+        output.result(line);
     }
 
     Optional<ServerConfig> findServer() {
@@ -156,7 +169,7 @@ public final class Machine implements AutoCloseable {
      */
     Preflight check(Optional<ServerConfig> server, Optional<AgentEnv> agent)
             throws IOException, InterruptedException {
-        var checks = new Preflight(progress);
+        var checks = new Preflight(output::progress);
         checks.checkClock(now(), Files.getLastModifiedTime(launcher).toInstant());
         boolean isNew = !Files.exists(files.installRecord());
         if (isNew) {
@@ -260,7 +273,7 @@ public final class Machine implements AutoCloseable {
                             Files.readAllBytes(client.certificate()),
                             Files.readAllBytes(client.key())));
         }
-        report("Server " + server.name() + " is ready.");
+        result("Server " + server.name() + " is ready.");
     }
 
     static JoinClient adminOf(ServerConfig server) throws IOException {
@@ -314,7 +327,7 @@ public final class Machine implements AutoCloseable {
             }
         }
         Files.delete(files.agentToken());
-        report(
+        result(
                 "Node "
                         + agent.nodeName()
                         + (needsOtherNetwork(agent)
@@ -442,7 +455,7 @@ public final class Machine implements AutoCloseable {
         record.write(files);
         try {
             T result = steps.run();
-            report(services.describe());
+            result(services.describe());
             return result;
         } catch (IOException | RuntimeException e) {
             String kept =
@@ -477,7 +490,7 @@ public final class Machine implements AutoCloseable {
     }
 
     void wipe(boolean force, Optional<KeptState> kept) throws IOException, InterruptedException {
-        new MachineCleanup(files, services, progress).run(findAgent(), force, kept);
+        new MachineCleanup(files, services, output::progress).run(findAgent(), force, kept);
     }
 
     @Override

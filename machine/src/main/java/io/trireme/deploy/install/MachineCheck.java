@@ -74,7 +74,7 @@ public final class MachineCheck {
                 return Optional.empty();
             }
             CheckReport report = run();
-            machine.report(report.text() + (report.passed() ? "" : " " + kept));
+            machine.result(report.text() + (report.passed() ? "" : " " + kept));
             return Optional.of(report);
         } catch (IOException | RuntimeException e) {
             machine.report(

@@ -22,13 +22,13 @@ final class Waiter {
     private static final Duration CACHE_DELAY = Duration.ofSeconds(3);
 
     private final Services services;
-    private final Duration timeout;
+
     private Wait wait;
     private final Set<Service> watched = EnumSet.noneOf(Service.class);
 
     Waiter(Services services, Duration timeout) {
         this.services = services;
-        this.timeout = timeout;
+
         this.wait = Wait.upTo(timeout);
     }
 
@@ -38,7 +38,7 @@ final class Waiter {
 
     /** Gives the later waits the whole time limit. */
     void resetDeadline() {
-        wait = Wait.upTo(timeout);
+        wait = Wait.upTo(wait.limit());
     }
 
     /** Makes all later waits fail as soon as the service has exited. */
@@ -85,7 +85,7 @@ final class Waiter {
             if (!wait.pause()) {
                 throw new IOException(
                         "timed out after %d s (--timeout) waiting for %s: %s%s"
-                                .formatted(timeout.toSeconds(), goal, reason, logs()));
+                                .formatted(wait.limit().toSeconds(), goal, reason, logs()));
             }
         }
     }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.api.names.IpRange;
 import io.trireme.deploy.admin.RejectedException;
-import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 
@@ -254,7 +253,7 @@ final class MachineCleanupTest {
         MachineFiles.delete(files.store());
 
         assertFails(
-                ConfigException.class,
+                RejectedException.class,
                 "restore the file",
                 () -> new Init(machine, spec(Map.of()), Optional.empty()).createSecrets(settings));
 

@@ -172,10 +172,10 @@ final class MachineSetupTest {
         assertTrue(record.isNew(files));
         record.write(files);
         assertFalse(record.isNew(files));
-        assertInvalid(
+        assertRejected(
                 "another cluster",
                 () -> new InstallRecord("join", "--name a", "sha256:2").isNew(files));
-        assertInvalid(
+        assertRejected(
                 "set up by `trireme join --name a`",
                 () -> new InstallRecord("init", "--name a", "").isNew(files));
     }
@@ -184,7 +184,7 @@ final class MachineSetupTest {
     void manualInstallationIsNotTakenOver() throws IOException {
         var files = new MachineFiles(root);
         Files.writeString(Files.createDirectories(files.store()).resolve("data"), "");
-        assertInvalid(
+        assertRejected(
                 files.store() + " exists", () -> new InstallRecord("init", "", "").isNew(files));
     }
 

@@ -3,7 +3,7 @@ package io.trireme.deploy.operations;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.operations.Progress.Phase;
 import io.trireme.store.memory.InMemoryStore;
 
@@ -116,7 +116,7 @@ final class TaskNotifierTest implements NodeAnnotation.Nodes {
 
         notifier(
                         _ -> {
-                            throw new ConfigException("no unit");
+                            throw new RejectedException("no unit");
                         })
                 .observe(operations.find(), false);
 

@@ -18,11 +18,6 @@ public final class Wait {
         T run() throws E, InterruptedException;
     }
 
-    /** Builds the error of a wait that has timed out. */
-    public interface Timeout {
-        IOException failure(String missing) throws IOException, InterruptedException;
-    }
-
     private Wait(long startNanos, Duration limit, Duration period) {
         this.startNanos = startNanos;
         this.limit = limit;
@@ -36,6 +31,10 @@ public final class Wait {
     /** Returns a wait with the same deadline and another pause between attempts. */
     public Wait every(Duration pause) {
         return new Wait(startNanos, limit, pause);
+    }
+
+    public Duration limit() {
+        return limit;
     }
 
     public Duration elapsed() {
@@ -76,16 +75,6 @@ public final class Wait {
         if (!reaches(condition)) {
             throw new IOException(
                     "timed out after " + limit.toSeconds() + " s waiting for " + goal);
-        }
-    }
-
-    /** Repeats an attempt while it throws {@link NotYetException}. */
-    public <T> T get(Attempt<T, IOException> attempt, Timeout timeout)
-            throws IOException, InterruptedException {
-        try {
-            return retry(attempt, NotYetException.class::isInstance);
-        } catch (NotYetException e) {
-            throw timeout.failure(e.getMessage());
         }
     }
 

@@ -34,18 +34,16 @@ final class WaitTest {
     }
 
     @Test
-    void timeoutSaysWhatWasMissing() {
+    void timeoutNamesTheGoal() {
         var failure =
-                assertThrows(
-                        IOException.class,
-                        () -> expired.get(this::failTwice, why -> new IOException("late: " + why)));
+                assertThrows(IOException.class, () -> expired.until("the server", () -> false));
 
-        assertEquals("late: attempt 1", failure.getMessage());
+        assertEquals("timed out after 0 s waiting for the server", failure.getMessage());
     }
 
     @Test
     void temporaryFailureIsRepeated() throws Exception {
-        assertEquals("done", endless.get(this::failTwice, IOException::new));
+        assertEquals("done", endless.retry(this::failTwice, NotYetException.class::isInstance));
     }
 
     @Test
