@@ -23,6 +23,7 @@ need_test_programs() {
   need openssl "tests inspect certificates" openssl
   need gcc "tests build a library that delays fsync" build-essential gcc
   need setsid "it starts servers that outlive a command" util-linux
+  need script "it gives a command a terminal" bsdutils
   need dig "tests query the cluster's DNS" bind9-dnsutils
   need ps "tests need the kill program of its package" procps
   need_stopped haproxy "tests configure a real HAProxy"

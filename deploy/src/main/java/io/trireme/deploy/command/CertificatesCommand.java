@@ -2,10 +2,10 @@ package io.trireme.deploy.command;
 
 import io.trireme.client.ApiCall;
 import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.certificates.CertificateReport;
 import io.trireme.deploy.certificates.CertificateReport.Row;
 import io.trireme.deploy.certificates.CertificateRoutes;
-import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.install.LocalProblems;
 import io.trireme.deploy.install.MachineFiles;
 import io.trireme.deploy.pki.AdminKubeconfig;
@@ -110,7 +110,7 @@ public final class CertificatesCommand implements Runnable {
                             + String.join("; ", report.warnings()));
         }
         if (skipped > 0) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "%d of %d certificates were not renewed; issue them where their CA's key is, and copy them to the server"
                             .formatted(skipped, rows.size()));
         }

@@ -1,8 +1,8 @@
 package io.trireme.deploy.command;
 
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.CommandHint;
-import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.localnodes.ContainerdCluster;
 
 import picocli.CommandLine.Command;
@@ -48,7 +48,7 @@ public final class ImageCommand implements Runnable {
             throws IOException, InterruptedException {
         var cluster = options.local();
         if (!cluster.layout().hasRealNodes()) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "the cluster in %s has hollow nodes, which need no images; real nodes come with: sudo %s"
                             .formatted(
                                     cluster.folder(),

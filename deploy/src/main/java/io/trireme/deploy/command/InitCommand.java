@@ -72,6 +72,7 @@ public final class InitCommand implements Callable<Integer> {
     @Mixin private InitImport imported;
     @Mixin private InitAddons addons;
     @Mixin private MachineRun run;
+    @Mixin private Prompt prompt;
 
     private record Report(
             String name,
@@ -117,6 +118,10 @@ public final class InitCommand implements Callable<Integer> {
                 spec.commandLine().getErr(),
                 point -> {
                     Restore restore = Restore.of(point);
+                    if (!dryRun) {
+                        String cluster = point.summary().origin().clusterId();
+                        prompt.confirm("Restore the cluster " + cluster + " on this machine?");
+                    }
                     return init(
                             Optional.of(
                                     ArchiveUrl.isArchive(from)
@@ -136,10 +141,10 @@ public final class InitCommand implements Callable<Integer> {
                     }
                     Init.JoinCommands join =
                             imported.isGiven()
-                                    ? imported.init(machine, own, lifetime, run::say)
+                                    ? imported.init(machine, own, lifetime, run::result)
                                     : new Init(machine, own, restore).run(lifetime);
                     String kubeconfig = MachineFiles.SYSTEM.adminKubeconfig().toString();
-                    run.say(
+                    run.result(
                             """
 
                     To use the cluster:
@@ -159,11 +164,11 @@ public final class InitCommand implements Callable<Integer> {
                                             lifetime.isPresent()
                                                     ? "expire in " + ttl
                                                     : "do not expire"));
-                    run.say(
+                    run.result(
                             "\nCopy "
                                     + MachineFiles.SYSTEM.recoveryKey()
                                     + " to a safe place off this machine: a restore from the backups needs it.");
-                    addons.submit(MachineFiles.SYSTEM.serverConfig(), run::say);
+                    addons.submit(MachineFiles.SYSTEM.serverConfig(), run::result);
                     return new Report(
                             own.name(),
                             own.address(),
@@ -178,13 +183,13 @@ public final class InitCommand implements Callable<Integer> {
         MachineSpec own = options.spec(true);
         if (ha) {
             own = HaPreset.apply(own);
-            run.say(HaPreset.describe(own));
+            run.result(HaPreset.describe(own));
         }
         return own;
     }
 
     private DryRunReport preview(MachineSpec own, String serverConfig) {
-        run.say(
+        run.result(
                 "%s would run a server%s%s, with this %s:\n%sNothing was changed (--dry-run)."
                         .formatted(
                                 own.name(),

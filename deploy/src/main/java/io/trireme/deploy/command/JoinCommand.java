@@ -84,7 +84,7 @@ public final class JoinCommand implements Callable<Integer> {
                     MachineSpec own = options.spec(!agentOnly);
                     var join = new Join(machine, own, server, parsed, options.hasAddress());
                     if (dryRun) {
-                        run.say(join.plan() + "\nNothing was changed (--dry-run).");
+                        run.result(join.plan() + "\nNothing was changed (--dry-run).");
                     } else {
                         join.run();
                     }

@@ -1,5 +1,6 @@
 package io.trireme.deploy.command;
 
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.cluster.ClusterProcesses;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigException;
@@ -68,7 +69,7 @@ public final class LogsCommand implements Callable<Integer> {
             }
         }
         if (command.size() == (follow ? 4 : 3)) {
-            throw new ConfigException("nothing was logged yet");
+            throw new RejectedException("nothing was logged yet");
         }
         return new ProcessBuilder(command).inheritIO().start().waitFor();
     }

@@ -81,11 +81,6 @@ final class MachineRun implements Machine.Output {
         display.result(line);
     }
 
-    /** Prints a plan or a result. */
-    void say(String line) {
-        display.result(line);
-    }
-
     static AgentConfig parseAgent(List<String> arguments) {
         try {
             return CommandLine.populateCommand(new AgentOptions(), arguments.toArray(String[]::new))

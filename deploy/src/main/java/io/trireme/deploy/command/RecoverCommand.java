@@ -93,21 +93,21 @@ public final class RecoverCommand implements Callable<Integer> {
                 new Recover(
                         file,
                         new Recover.Options(address.map(SetAddressCommand::parseHost), virtualIp),
-                        run::say,
+                        run::result,
                         InstantSource.system());
         Recover.Plan plan = recover.plan();
         if (dryRun) {
-            run.say("\nNothing was changed (--dry-run).");
+            run.result("\nNothing was changed (--dry-run).");
             return new Report(true, plan.others(), Optional.empty(), Optional.empty());
         }
         prompt.require("Recover the cluster of " + file + " on this server?");
         Optional<RejoinCommands> join = Optional.empty();
         if (machine.isPresent()) {
             join = Optional.of(recover.run(plan, machine.get()));
-            run.say(join.get().describe());
+            run.result(join.get().describe());
         } else {
             recover.runStopped(plan);
-            run.say(
+            run.result(
                     "Start the server now. Give each further server an empty data-dir, `join: true` and `cluster-id: %s`, and add it with `trireme store member add`."
                             .formatted(plan.store().recovered().clusterId()));
         }

@@ -2,6 +2,7 @@ package io.trireme.deploy.command;
 
 import io.trireme.api.names.IpAddress;
 import io.trireme.deploy.address.AddressChange;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.install.Machine;
 import io.trireme.deploy.install.MachineFiles;
@@ -146,7 +147,7 @@ public final class SetAddressCommand implements Callable<Integer> {
             try (var socket = new ServerSocket()) {
                 socket.bind(new InetSocketAddress(host, 0));
             } catch (IOException e) {
-                throw new ConfigException(
+                throw new RejectedException(
                         "this machine cannot listen on %s (%s); assign the address first, or add --force"
                                 .formatted(host, e.getMessage()),
                         e);

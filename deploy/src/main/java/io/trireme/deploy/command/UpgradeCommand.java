@@ -1,5 +1,6 @@
 package io.trireme.deploy.command;
 
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.status.ClusterStatus;
@@ -109,7 +110,7 @@ public final class UpgradeCommand implements Runnable {
         }
         SortedMap<String, Boolean> voters = reader.voters(leader.get());
         if (!voters.containsKey(server)) {
-            throw new ConfigException(
+            throw new RejectedException(
                     server + " is not a member; the members are " + voters.keySet());
         }
         long committed = leader.get().raft().orElseThrow().appliedIndex();

@@ -11,6 +11,7 @@ import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.server.PublicFiles;
 import io.trireme.client.ApiClient;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.certificates.CertificateRoutes;
 import io.trireme.deploy.config.ConfigException;
@@ -89,7 +90,7 @@ public final class CaRotation implements StatusSource, OperationKind, OperationL
     public Plan plan(Map<String, String> parameters, ClusterState machines) throws IOException {
         Optional<String> obstacle = server.findObstacle();
         if (obstacle.isPresent()) {
-            throw new ConfigException(obstacle.get());
+            throw new RejectedException(obstacle.get());
         }
         store.catchUp();
         boolean force = parameters.containsKey(RotationPlans.FORCE);
@@ -114,7 +115,7 @@ public final class CaRotation implements StatusSource, OperationKind, OperationL
                                 .map(RotationReport.OldNode::name)
                                 .toList();
         if (!lockedOut.isEmpty()) {
-            throw new ConfigException(
+            throw new RejectedException(
                     "Ready nodes still have old certificates, and would be locked out: %s%s; renew them, or pass --force"
                             .formatted(
                                     String.join(", ", lockedOut.stream().limit(NAMED_MAX).toList()),

@@ -73,7 +73,7 @@ record NodeCounts(int total, int ready, int real, int realReady, List<Problem> p
     /** Only a running agent reports False, and a restart would not remove its cause. */
     private static Problem notReady(JsonNode node) {
         String subject = "node " + name(node) + " is not Ready";
-        return find(node, "Ready", "False")
+        return Conditions.find(node, "Ready", "False")
                 .map(ready -> Problem.error("node-not-ready", subject + cause(ready), check(node)))
                 .orElseGet(
                         () ->
@@ -157,14 +157,6 @@ record NodeCounts(int total, int ready, int real, int realReady, List<Problem> p
     }
 
     private static Optional<JsonNode> findTrue(JsonNode node, String type) {
-        return find(node, type, "True");
-    }
-
-    private static Optional<JsonNode> find(JsonNode node, String type, String status) {
-        return node.at("/status/conditions")
-                .valueStream()
-                .filter(condition -> condition.path("type").asString("").equals(type))
-                .filter(condition -> condition.path("status").asString("").equals(status))
-                .findFirst();
+        return Conditions.find(node, type, "True");
     }
 }
