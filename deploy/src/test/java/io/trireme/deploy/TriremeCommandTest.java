@@ -225,4 +225,19 @@ final class TriremeCommandTest {
         command.assertSaid(EXIT_USE, "is for a pod", "explain", "node/a", "--limit=1", dir);
         command.assertSaid(EXIT_CONFIG, "or neither", "restart", "--only=agents", "--servers", dir);
     }
+
+    @Test
+    void dryRunOfUpChecksTheSettingsAndCreatesNothing() {
+        String dir = "--dir=" + folder.resolve("c");
+
+        assertEquals(
+                0,
+                command.run("up", dir, "--port=0", "--set=backup-interval=2h", "--dry-run"),
+                command.err::toString);
+        command.assertSaid(
+                EXIT_CONFIG, "colour", "up", dir, "--port=0", "--set=colour=red", "--dry-run");
+
+        assertTrue(command.out.toString().contains("  start server-3\n"), command.out::toString);
+        assertFalse(Files.exists(folder.resolve("c")));
+    }
 }

@@ -45,7 +45,7 @@ class BackupCreateCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
     @Mixin private ClusterTarget cluster;
-    @Mixin private JsonReport report;
+    @Mixin private ProgressDisplay display;
     @Mixin private TimeoutOption timeout;
 
     @Parameters(paramLabel = "FILE", description = "the file to create; it must not exist")
@@ -58,7 +58,7 @@ class BackupCreateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        return report.of(this::run);
+        return display.reporting(this::run);
     }
 
     private int run(ObjectNode result) throws IOException, InterruptedException {

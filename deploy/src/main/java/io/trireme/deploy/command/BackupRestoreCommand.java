@@ -30,7 +30,7 @@ import java.util.concurrent.Callable;
 class BackupRestoreCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
     @Mixin private RestoreOptions restore;
-    @Mixin private JsonReport report;
+    @Mixin private ProgressDisplay display;
 
     @Parameters(
             paramLabel = "FILE",
@@ -48,7 +48,7 @@ class BackupRestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        return report.of(this::run);
+        return display.reporting(this::run);
     }
 
     private int run(ObjectNode result) throws IOException {

@@ -4,6 +4,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -78,6 +81,28 @@ final class ProgressDisplay {
         result(steps.isEmpty() ? "Nothing to do." : "Nothing was changed (--dry-run).");
         report(new Report(true, target, steps));
         return 0;
+    }
+
+    /** A command's work, which fills in its report and returns the exit code. */
+    interface Work<E extends Exception> {
+        int run(ObjectNode report) throws IOException, E;
+    }
+
+    /** Sends all that the work prints to {@link #results}, and prints its report if it succeeds. */
+    <E extends Exception> int reporting(Work<E> work) throws IOException, E {
+        ObjectNode report = JsonNodeFactory.instance.objectNode();
+        PrintWriter out = spec.commandLine().getOut();
+        spec.commandLine().setOut(results());
+        int code;
+        try {
+            code = work.run(report);
+        } finally {
+            spec.commandLine().setOut(out);
+        }
+        if (code == 0) {
+            report(report);
+        }
+        return code;
     }
 
     private void labelled(String label, String text) {

@@ -27,7 +27,7 @@ public final class StoreMoveLeaderCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
     @Mixin private ClusterTarget cluster;
-    @Mixin private JsonReport report;
+    @Mixin private ProgressDisplay display;
     @Mixin private TimeoutOption timeout;
 
     @Parameters(
@@ -44,7 +44,7 @@ public final class StoreMoveLeaderCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         try (var client = StoreMembers.open(cluster, timeout)) {
-            return report.of(result -> run(client, result));
+            return display.reporting(result -> run(client, result));
         }
     }
 

@@ -48,7 +48,7 @@ public final class StoreRecoverCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
     @Mixin private RestoreOptions restore;
-    @Mixin private JsonReport report;
+    @Mixin private ProgressDisplay display;
 
     @Parameters(paramLabel = "DATA", description = "the data directory of the surviving server")
     private Path folder;
@@ -71,7 +71,7 @@ public final class StoreRecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        return report.of(this::run);
+        return display.reporting(this::run);
     }
 
     private int run(ObjectNode result) throws IOException {

@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -117,6 +118,9 @@ public final class UpCommand implements Callable<Integer> {
     @Option(names = "--machines-only", hidden = true)
     private boolean machinesOnly;
 
+    @Option(names = "--dry-run", description = "print the plan, and change nothing")
+    private boolean dryRun;
+
     private record Report(String directory, String kubeconfig, String server) {}
 
     @Override
@@ -132,11 +136,14 @@ public final class UpCommand implements Callable<Integer> {
         if (port.orElse(0) < 0 || port.orElse(0) > 65_535) {
             throw new ConfigException("--port must be from 0 to 65535, not " + port.get());
         }
+        if (joining.isPresent() && (!set.isEmpty() || !unset.isEmpty())) {
+            throw new ConfigException("--join cannot be combined with --set or --unset");
+        }
+        if (dryRun) {
+            return display.dryRun("the cluster in " + options.place().folder(), plan());
+        }
         var out = display.results();
         if (joining.isPresent()) {
-            if (!set.isEmpty() || !unset.isEmpty()) {
-                throw new ConfigException("--join cannot be combined with --set or --unset");
-            }
             join(joining.get(), out);
         } else if (machinesOnly) {
             if (!runtime.equals(Optional.of(NodeRuntime.containerd))) {
@@ -152,6 +159,29 @@ public final class UpCommand implements Callable<Integer> {
         display.report(
                 new Report(cluster.folder().toString(), cluster.kubeconfig().toString(), server));
         return 0;
+    }
+
+    private List<String> plan() throws IOException {
+        if (joining.isPresent()) {
+            var _ = options.local().configuration(joining.get());
+            return List.of("start " + joining.get() + ", which then waits to be added");
+        }
+        var place = options.place();
+        place.refuseForeignKubeconfig();
+        var shape = new Shape(servers, nodes, port, runtime, uplink);
+        var cluster = LocalCluster.plan(place, shape, RandomGenerator.getDefault());
+        var steps = new ArrayList<String>();
+        if (!cluster.exists()) {
+            steps.add("create it, and write " + cluster.kubeconfig());
+        }
+        LocalSettings.plan(cluster, PathKeys.withAbsolutePaths(set), unset)
+                .forEach(text -> steps.add("change " + text.file()));
+        for (String name : cluster.processes().names()) {
+            if (cluster.processes().find(name).isEmpty()) {
+                steps.add("start " + name);
+            }
+        }
+        return steps;
     }
 
     private void up(PrintWriter out) throws IOException, InterruptedException {
