@@ -21,8 +21,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -87,17 +90,28 @@ final class CliPageTest {
                 Overview.groups().stream().flatMap(group -> Commands.in(group, root)).toList();
         List<String> rows =
                 commands.stream().flatMap(CliPageTest::arguments).map(CliPageTest::row).toList();
-        List<String> shared =
-                rows.stream()
-                        .distinct()
-                        .filter(row -> Collections.frequency(rows, row) >= SHARED_BY_MIN)
-                        .toList();
+        List<String> shared = shared(rows);
         var page = new StringBuilder("\n## Shared options\n").append(table(shared));
         for (var group : Overview.groups()) {
             page.append("\n## ").append(group.task()).append('\n');
             Commands.in(group, root).forEach(command -> page.append(section(command, shared)));
         }
         return page.toString();
+    }
+
+    /**
+     * Of the rows for one option, only the most frequent is shared, so that its name identifies it.
+     */
+    private static List<String> shared(List<String> rows) {
+        Comparator<String> byUses =
+                Comparator.comparingInt(row -> Collections.frequency(rows, row));
+        var byOption = new TreeMap<String, String>();
+        for (String row : rows) {
+            if (Collections.frequency(rows, row) >= SHARED_BY_MIN) {
+                byOption.merge(row.split("`", 3)[1], row, BinaryOperator.maxBy(byUses));
+            }
+        }
+        return List.copyOf(byOption.values());
     }
 
     private static String section(CommandSpec command, List<String> shared) {
