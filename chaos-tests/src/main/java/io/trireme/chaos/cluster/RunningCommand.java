@@ -107,17 +107,30 @@ public final class RunningCommand implements AutoCloseable {
      */
     public Optional<String> awaitLine(Predicate<String> wanted, Duration limit)
             throws InterruptedException {
+        return awaitIn(out, outReader, wanted, limit);
+    }
+
+    /** Waits for a line of standard error with this text, and fails if none comes in time. */
+    public void awaitProgress(String text, Duration limit) throws InterruptedException {
+        if (awaitIn(err, errReader, line -> line.contains(text), limit).isEmpty()) {
+            throw new AssertionError("no line with \"" + text + "\": " + result(-1).describe());
+        }
+    }
+
+    private Optional<String> awaitIn(
+            List<String> lines, Thread reader, Predicate<String> wanted, Duration limit)
+            throws InterruptedException {
         long deadline = System.nanoTime() + limit.toNanos();
         int seen = 0;
         synchronized (this) {
             while (true) {
-                for (; seen < out.size(); seen++) {
-                    if (wanted.test(out.get(seen))) {
-                        return Optional.of(out.get(seen));
+                for (; seen < lines.size(); seen++) {
+                    if (wanted.test(lines.get(seen))) {
+                        return Optional.of(lines.get(seen));
                     }
                 }
                 long left = deadline - System.nanoTime();
-                if (left <= 0 || (!outReader.isAlive() && seen == out.size())) {
+                if (left <= 0 || (!reader.isAlive() && seen == lines.size())) {
                     return Optional.empty();
                 }
                 // Bounded, since the end of the output notifies nobody.

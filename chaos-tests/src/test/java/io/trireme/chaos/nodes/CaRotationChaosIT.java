@@ -128,15 +128,9 @@ final class CaRotationChaosIT {
             RunningCluster cluster, TestNamespace namespace, String oldCa) throws Exception {
         try (var command = cluster.start("certificates rotate-ca --yes")) {
             // Not earlier: the rotation does not wait for a node that has become NotReady.
-            assertTrue(
-                    command.awaitLine(line -> line.contains("] trust the old and the new"), LIMIT)
-                            .isPresent(),
-                    () -> command.lines().toString());
+            command.awaitProgress("] trust the old and the new", LIMIT);
             cluster.pause("node-1-agent");
-            assertTrue(
-                    command.awaitLine(line -> line.contains("waiting for node-1"), LIMIT)
-                            .isPresent(),
-                    () -> command.lines().toString());
+            command.awaitProgress("waiting for node-1", LIMIT);
             cluster.trireme("operation pause").requireSuccess();
             cluster.resume("node-1-agent");
             await().until(

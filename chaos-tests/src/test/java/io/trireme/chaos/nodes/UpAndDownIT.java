@@ -125,9 +125,7 @@ final class UpAndDownIT {
     @Test
     void downLeavesNothingOfAKilledUp() throws Exception {
         try (var up = host.start(command(UP))) {
-            assertTrue(
-                    up.awaitLine(line -> line.startsWith("node-1 "), LIMIT).isPresent(),
-                    () -> up.lines().toString());
+            up.awaitProgress("node-1 ", LIMIT);
         }
 
         requireDownLeavesNothing();

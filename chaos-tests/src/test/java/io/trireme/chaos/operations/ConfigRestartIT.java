@@ -70,9 +70,7 @@ final class ConfigRestartIT {
     /** The file is damaged after its validation, while the server before it restarts. */
     private static void undoesAFailedStart(RunningCluster cluster, String[] set) throws Exception {
         try (var command = cluster.start("config set", set)) {
-            assertTrue(
-                    command.awaitLine(line -> line.startsWith("[4/"), LIMIT).isPresent(),
-                    () -> command.lines().toString());
+            command.awaitProgress("[4/", LIMIT);
             Files.writeString(findFile(cluster, "server-2").orElseThrow(), "kind: Damaged\n");
 
             Result result = command.await(LIMIT);

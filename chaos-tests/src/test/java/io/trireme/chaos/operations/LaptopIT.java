@@ -150,9 +150,7 @@ final class LaptopIT {
         try (var workload = Workload.start(cluster.endpoints(), "default", "restart")) {
             long started = System.nanoTime();
             try (var command = laptop.start("restart", "--yes", "server-1", "server-2")) {
-                assertTrue(
-                        command.awaitLine(line -> line.startsWith("[1/2]"), LIMIT).isPresent(),
-                        () -> command.lines().toString());
+                command.awaitProgress("[1/2]", LIMIT);
             }
             assertEquals(200, post(cluster, cluster.adminTls(), "/control", "{'control':'PAUSE'}"));
             // The first step may be running, and take the leader away for a moment.

@@ -3,12 +3,10 @@ package io.trireme.chaos.operations;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.chaos.cluster.ClusterState;
 import io.trireme.chaos.cluster.Kubectl;
 import io.trireme.chaos.cluster.RunningCluster;
-import io.trireme.chaos.cluster.RunningCommand;
 import io.trireme.chaos.history.Workload;
 
 import org.junit.jupiter.api.Tag;
@@ -16,7 +14,6 @@ import org.junit.jupiter.api.Test;
 
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.function.Predicate;
 
 /** Rolling operations that lose their leader, and that reboot real nodes. */
 @Tag("chaos")
@@ -53,7 +50,7 @@ final class OperationFaultsIT {
             try (var workload = Workload.start(cluster.endpoints(), "default", "restart");
                     var command = cluster.start("restart", "--yes")) {
                 long started = System.nanoTime();
-                awaitLine(command, line -> line.startsWith("[1/3]"));
+                command.awaitProgress("[1/3]", LIMIT);
                 long first = before.server("server-1").pid().orElseThrow();
                 cluster.awaitStatus(
                         state ->
@@ -98,7 +95,7 @@ final class OperationFaultsIT {
 
             long boot = cluster.process("node-1").pid();
             try (var command = cluster.start("restart", "--yes", "--reboot", "node-1")) {
-                awaitLine(command, line -> line.contains("disruption budget"));
+                command.awaitProgress("disruption budget", LIMIT);
                 assertEquals("node-1 node-2", cordoned(kubectl));
                 cluster.trireme("operation abort").requireSuccess();
                 assertEquals(1, command.await(LIMIT).exit());
@@ -117,11 +114,6 @@ final class OperationFaultsIT {
             await().atMost(LIMIT).until(() -> containers(kubectl).startsWith("containerd://"));
             assertNotEquals(container, containers(kubectl));
         }
-    }
-
-    private static void awaitLine(RunningCommand command, Predicate<String> wanted)
-            throws InterruptedException {
-        assertTrue(command.awaitLine(wanted, LIMIT).isPresent(), () -> command.lines().toString());
     }
 
     private static String containers(Kubectl kubectl) throws Exception {

@@ -45,10 +45,7 @@ final class OperationsIT {
         String target = followers.getFirst();
         cluster.pause(followers.getLast());
         try (var command = cluster.start("restart", "--yes", target)) {
-            assertTrue(
-                    command.awaitLine(line -> line.contains(target + " cannot stop yet"), LIMIT)
-                            .isPresent(),
-                    () -> command.lines().toString());
+            command.awaitProgress(target + " cannot stop yet", LIMIT);
 
             assertPrints("undone; the cause: aborted by", cluster.trireme("operation abort"));
 
