@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.client.ApiCall;
 import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.backup.RestorePoint;
@@ -189,7 +190,14 @@ final class RemoteAdministrationIT {
     }
 
     private static void awaitReady() {
-        await().atMost(LIMIT).untilAsserted(() -> run("--dir=" + cluster.folder(), "status"));
+        for (var server : cluster.layout().servers()) {
+            try (var client =
+                    new AdminClient(Endpoint.asAdmin(server.api(), pki()), AdminClient.TIMEOUT)) {
+                await().atMost(LIMIT)
+                        .ignoreExceptions()
+                        .until(() -> client.call(ApiCall.get("/readyz")).success());
+            }
+        }
     }
 
     /** Returns the flag for a user with one ClusterRole. */
@@ -224,7 +232,12 @@ final class RemoteAdministrationIT {
                                 issued.certificate().getBytes(UTF_8),
                                 issued.key().getBytes(UTF_8));
         String flag = "--kubeconfig=" + Files.writeString(directory.resolve(user), text);
-        await().atMost(LIMIT).untilAsserted(() -> run(flag, "status"));
+        await().atMost(LIMIT)
+                .untilAsserted(
+                        () ->
+                                assertEquals(
+                                        NAMES.size(),
+                                        run(flag, "backup list").path("servers").size()));
         return flag;
     }
 

@@ -16,7 +16,7 @@ import java.util.SortedMap;
  * <p>On a server it uses the etcd API, which older releases have too, and which works while the
  * Kubernetes API does not.
  */
-sealed interface StoreMembers extends AutoCloseable permits EtcdMembers, ApiMembers {
+sealed interface StoreMembers extends AutoCloseable permits EtcdStoreMembers, ApiStoreMembers {
     Duration TIMEOUT = Duration.ofSeconds(30);
 
     /**
@@ -29,8 +29,8 @@ sealed interface StoreMembers extends AutoCloseable permits EtcdMembers, ApiMemb
     static StoreMembers open(ClusterTarget cluster, TimeoutOption timeout) throws IOException {
         Optional<EtcdEndpoints> etcd = EtcdEndpoints.find(cluster);
         return etcd.isPresent()
-                ? EtcdMembers.open(etcd.get(), timeout.orElse(TIMEOUT))
-                : new ApiMembers(cluster.client(timeout.orElse(TIMEOUT)));
+                ? EtcdStoreMembers.open(etcd.get(), timeout.orElse(TIMEOUT))
+                : new ApiStoreMembers(cluster.client(timeout.orElse(TIMEOUT)));
     }
 
     /** The members that a quorum confirms, by name. */

@@ -64,6 +64,7 @@ public final class StoreMoveLeaderCommand implements Callable<Integer> {
             out.println(leader + " is already the Raft leader.");
             return 0;
         }
+        client.requireAddressOf(leader);
         spec.commandLine().getErr().println("Cluster: " + cluster.name());
         out.printf("%s will transfer Raft leadership to %s.%n", leader, successor);
         out.printf("Reads and writes pause briefly until %s is the leader.%n", successor);

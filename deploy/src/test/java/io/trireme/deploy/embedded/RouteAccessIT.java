@@ -60,6 +60,7 @@ final class RouteAccessIT {
     private EmbeddedControlPlane kubernetes;
     private ApiClient admin;
     private List<ApiClient> callers;
+    private List<ApiClient> pathCallers;
 
     @AfterEach
     void close() {
@@ -129,9 +130,10 @@ final class RouteAccessIT {
                         bound("namespaces/default/rolebindings", "edit"),
                         bound("clusterrolebindings", "view"),
                         bound("clusterrolebindings", "trireme:status-reader"),
-                        bound("clusterrolebindings", "trireme:operator"),
-                        bound("clusterrolebindings", "paths"),
                         bound("clusterrolebindings", "cluster-admin"));
+        pathCallers = new ArrayList<>(callers);
+        pathCallers.add(bound("clusterrolebindings", "trireme:operator"));
+        pathCallers.add(bound("clusterrolebindings", "paths"));
     }
 
     /** A user that has one ClusterRole. */
@@ -256,17 +258,13 @@ final class RouteAccessIT {
 
     private void probe(String route, Map<String, ApiCall> calls) throws InterruptedException {
         var row = new StringBuilder(route);
-        for (var caller : callers) {
+        for (var caller : route.startsWith("/") ? pathCallers : callers) {
             var allowed = new ArrayList<String>();
             for (var call : calls.entrySet()) {
                 int status = caller.call(call.getValue()).status();
-                // As in Kubernetes, a ComponentStatus that does not exist is an internal error.
-                boolean noComponent =
-                        status == 500
-                                && call.getValue().pathAndQuery().endsWith("/componentstatuses/x");
-                assertTrue(
-                        status != 401 && (status < 500 || noComponent),
-                        () -> status + " for " + call.getKey() + " " + route);
+                if (status == 401 || (status >= 500 && !isExpected(status, call.getValue()))) {
+                    actual.add(status + " for " + call.getKey() + " " + route);
+                }
                 if (status != 403) {
                     allowed.add(call.getKey());
                 }
@@ -280,6 +278,16 @@ final class RouteAccessIT {
                                             : String.join(",", allowed));
         }
         actual.add(row.toString());
+    }
+
+    /**
+     * As in Kubernetes, a missing ComponentStatus is an internal error. This server's archive is
+     * empty.
+     */
+    private static boolean isExpected(int status, ApiCall call) {
+        String path = call.pathAndQuery();
+        return (status == 500 && path.endsWith("/componentstatuses/x"))
+                || (status == 503 && path.startsWith("/trireme/v1/history"));
     }
 
     private static ApiCall call(String method, String target, String body) {

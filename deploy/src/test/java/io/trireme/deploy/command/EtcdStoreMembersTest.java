@@ -9,18 +9,19 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Set;
 
-final class EtcdMembersTest {
+final class EtcdStoreMembersTest {
     @Test
     void oneTimeoutRulesOutTheAdviceToRecover() {
         String text =
-                EtcdMembers.explain(Set.of(Kind.NO_LEADER, Kind.NOT_RUNNING, Kind.UNKNOWN), "");
+                EtcdStoreMembers.explain(
+                        Set.of(Kind.NO_LEADER, Kind.NOT_RUNNING, Kind.UNKNOWN), "");
         assertTrue(text.startsWith("the state of the cluster is unknown"), text);
         assertFalse(text.contains("recover"), text);
     }
 
     @Test
     void recoveryIsMentionedWhenSurvivorsHaveNoLeader() {
-        String text = EtcdMembers.explain(Set.of(Kind.NO_LEADER, Kind.NOT_RUNNING), "");
+        String text = EtcdStoreMembers.explain(Set.of(Kind.NO_LEADER, Kind.NOT_RUNNING), "");
         assertTrue(text.contains("store recover"), text);
     }
 }

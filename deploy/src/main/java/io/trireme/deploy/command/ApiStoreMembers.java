@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** The store's members through {@link MemberRoutes}. */
-record ApiMembers(AdminClient client) implements StoreMembers {
+record ApiStoreMembers(AdminClient client) implements StoreMembers {
     @Override
     public List<StoreMember> list() throws IOException, InterruptedException {
         return accepted(client.get(MemberRoutes.MEMBERS, MemberRoutes.Listing.class));

@@ -20,19 +20,19 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** The store's members through the etcd API. */
-record EtcdMembers(EtcdEndpoints endpoints, MembersClient client, Duration timeout)
+record EtcdStoreMembers(EtcdEndpoints endpoints, MembersClient client, Duration timeout)
         implements StoreMembers {
     private static final Duration COPY_LIMIT = Duration.ofHours(12);
 
     /** To a server that has a quorum. Changes go to that one only, so that none is sent twice. */
-    static EtcdMembers open(EtcdEndpoints endpoints, Duration timeout) throws IOException {
+    static EtcdStoreMembers open(EtcdEndpoints endpoints, Duration timeout) throws IOException {
         List<String> messages = new ArrayList<>();
         Set<Kind> kinds = EnumSet.noneOf(Kind.class);
         for (HostPort address : endpoints.addresses().values()) {
             var client = MembersClient.open(address.socketAddress(), endpoints.tls(), timeout);
             try {
                 client.list();
-                return new EtcdMembers(endpoints, client, timeout);
+                return new EtcdStoreMembers(endpoints, client, timeout);
             } catch (MemberCallException e) {
                 client.close();
                 messages.add(e.getMessage());
@@ -125,14 +125,18 @@ record EtcdMembers(EtcdEndpoints endpoints, MembersClient client, Duration timeo
     }
 
     @Override
-    public void moveLeader(String leader, String successor) throws IOException {
-        HostPort address = endpoints.addresses().get(leader);
-        if (address == null) {
+    public void requireAddressOf(String leader) {
+        if (!endpoints.addresses().containsKey(leader)) {
             throw new ConfigException(
                     leader
                             + " is the Raft leader, but etcd-members has no address for it; run this command on "
                             + leader);
         }
+    }
+
+    @Override
+    public void moveLeader(String leader, String successor) throws IOException {
+        HostPort address = endpoints.addresses().get(leader);
         try (var leading = MembersClient.open(address.socketAddress(), endpoints.tls(), timeout)) {
             leading.moveLeader(id(successor));
         }
