@@ -6,6 +6,8 @@ import static io.trireme.chaos.nodes.TestNamespace.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.api.names.NodeAgentNames;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -24,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** {@code init --ha} and two {@code join}s, with the .deb that {@code -Dinstall.deb} names. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -49,13 +52,13 @@ final class SystemdHaIT {
       start: sh $HOST systemctl start --no-block trireme-server
       partition: sh $HOST systemctl kill -s STOP trireme-server
       heal: sh $HOST systemctl kill -s CONT trireme-server
-      backup: sh $HOST 'trireme store backup /root/backup >&2; cat /root/backup' | cat >"$TRIREME_CHAOS_FILE"
+      backup: sh $HOST 'trireme backup create /root/backup >&2; cat /root/backup' | cat >"$TRIREME_CHAOS_FILE"
       kill-machine: touch $HOST.off; while [ -e $HOST.off ]; do sleep 0.2; done
       start-machine: touch $HOST.on; while [ -e $HOST.on ]; do sleep 0.2; done
-      replace-member: sh $HOST 'trireme leave; $JOIN'
+      replace-member: sh $HOST 'trireme leave --yes; $JOIN'
       renew-certificates: sh $HOST trireme certificates renew
-      upgrade: sh $HOST trireme restart --servers --yes $TRIREME_CHAOS_SERVER
-      finish-upgrade: sh $HOST trireme upgrade finish
+      upgrade: sh $HOST trireme restart --only servers --yes $TRIREME_CHAOS_SERVER
+      finish-upgrade: sh $HOST trireme upgrade finish --yes
     """
                     .replace("$HOST", "$TRIREME_CHAOS_HOST");
 
@@ -87,16 +90,17 @@ final class SystemdHaIT {
     @Test
     @Order(1)
     void clusterReportsLevel6() {
-        await().untilAsserted(
+        await().pollInterval(Duration.ofSeconds(2))
+                .untilAsserted(
                         () -> {
-                            var level =
-                                    JsonMapper.shared()
-                                            .readTree(
-                                                    succeed(
-                                                            FIRST,
-                                                            "kubectl get --raw /trireme/v1/cluster"))
-                                            .required("level");
-                            assertEquals(6, level.required("reached").asInt(), level::toString);
+                            String status = succeed(FIRST, "trireme status");
+                            System.out.println(status);
+                            String summary = status.lines().findFirst().orElseThrow();
+                            assertTrue(
+                                    summary.startsWith("Healthy")
+                                            && summary.endsWith(
+                                                    "survives 1 server failure. HA level 6 of 6."),
+                                    status);
                         });
     }
 
@@ -115,12 +119,16 @@ final class SystemdHaIT {
         succeed(
                 "machine-2",
                 "systemctl stop trireme-agent; sleep 12; systemctl restart trireme-agent trireme-server");
-        succeed(FIRST, "trireme restart --yes");
+        succeed(FIRST, "trireme restart --yes machine-2");
 
         assertEquals(before, succeed(FIRST, state));
         assertEquals(
                 "",
                 succeed(FIRST, "kubectl get events -o name --field-selector reason=NodeNotReady"));
+        await().until(
+                        () ->
+                                !succeed(FIRST, "kubectl get nodes -o 'jsonpath={..annotations}'")
+                                        .contains(NodeAgentNames.MAINTENANCE_ANNOTATION));
         succeed(FIRST, "kubectl delete -f /root/db.yaml");
     }
 
@@ -144,19 +152,26 @@ final class SystemdHaIT {
         try (var run =
                 machines.onLan()
                         .start(
+                                "env",
+                                "TRIREME_JAVA_OPTIONS=-XX:TieredStopAtLevel=1",
                                 trireme,
                                 "chaos",
                                 "run",
                                 "--yes",
                                 "--target=" + target,
                                 "--report=" + LOGS)) {
+            var printed = new AtomicInteger();
             await().atMost(Duration.ofMinutes(35))
                     .until(
                             () -> {
                                 switchPower();
+                                List<String> lines = run.lines();
+                                lines.stream()
+                                        .skip(printed.getAndSet(lines.size()))
+                                        .forEach(System.out::println);
                                 return !run.alive();
                             });
-            System.out.println(run.await(TestNamespace.LIMIT).requireSuccess().describe());
+            run.await(TestNamespace.LIMIT).requireSuccess();
         }
         assertEquals(
                 6,

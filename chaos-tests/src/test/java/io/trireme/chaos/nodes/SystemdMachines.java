@@ -40,7 +40,10 @@ final class SystemdMachines implements AutoCloseable {
         this.atExit = new ExitHook(directory.toString(), this::remove);
     }
 
-    /** Creates the machines' network. No machine runs yet. */
+    /**
+     * Creates the machines' network. No machine runs yet. The bridge has its own MAC address, or it
+     * would change when a machine loses power.
+     */
     static SystemdMachines open() throws IOException, InterruptedException {
         var machines =
                 new SystemdMachines(
@@ -52,7 +55,7 @@ final class SystemdMachines implements AutoCloseable {
                                 "-ec",
                                 """
                                 ip link set lo up
-                                ip link add lan up type bridge
+                                ip link add lan address 02:00:00:00:00:fe up type bridge
                                 ip address add $0/24 dev lan
                                 echo connected
                                 exec sleep infinity""",

@@ -28,7 +28,7 @@ final class CounterClient implements AutoCloseable {
     private final ApiClient api;
     private final ResourceClient<ConfigMap> configMaps;
 
-    CounterClient(URI server, SSLContext tls, String namespace) {
+    CounterClient(URI server, SSLContext tls, String namespace, Duration watchIdleLimit) {
         this.namespace = namespace;
         this.transport =
                 new HttpTransport(
@@ -36,7 +36,7 @@ final class CounterClient implements AutoCloseable {
                                 .withLimits(
                                         Duration.ofSeconds(2),
                                         Duration.ofSeconds(15),
-                                        Duration.ofSeconds(90)));
+                                        watchIdleLimit));
         this.api = new ApiClient(transport);
         this.configMaps = api.resource(ConfigMap.class);
     }

@@ -93,6 +93,11 @@ final class CounterWatch {
         var _ = stopped.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
     }
 
+    /** Sends a request on the watch's connection, which breaks it if the machine has lost power. */
+    void probeConnection(String counter) throws InterruptedException {
+        var _ = client.read("watch", counter);
+    }
+
     /** Waits until a counter's number was told, or the deadline; the history shows which. */
     synchronized void awaitTold(String counter, long number, long deadlineNanos)
             throws InterruptedException {

@@ -42,6 +42,12 @@ public final class Workload implements AutoCloseable {
     private static final Duration SLOW_PACE = Duration.ofMillis(600);
     private static final Duration STOP_LIMIT = Duration.ofSeconds(40);
 
+    /** Above {@link #STOP_LIMIT}, so that a server whose watch stalls fails the check. */
+    private static final Duration WATCH_IDLE_LIMIT = Duration.ofSeconds(90);
+
+    /** A server that has lost the virtual IP cannot close its connections, so they go silent. */
+    private static final Duration BALANCED_WATCH_IDLE_LIMIT = Duration.ofSeconds(5);
+
     private final String namespace;
     private final String name;
     private final Consumer<Request> listener;
@@ -129,7 +135,7 @@ public final class Workload implements AutoCloseable {
                 writing.add(addCounter(client, false));
             }
         }
-        startWatch("balancer", connect(cluster.balancer(), tls));
+        startWatch("balancer", connect(cluster.balancer(), tls, BALANCED_WATCH_IDLE_LIMIT));
         for (var server : cluster.servers().entrySet()) {
             startWatch(server.getKey(), connect(server.getValue(), tls));
         }
@@ -168,7 +174,11 @@ public final class Workload implements AutoCloseable {
     }
 
     private CounterClient connect(URI server, SSLContext tls) {
-        var client = new CounterClient(server, tls, namespace);
+        return connect(server, tls, WATCH_IDLE_LIMIT);
+    }
+
+    private CounterClient connect(URI server, SSLContext tls, Duration watchIdleLimit) {
+        var client = new CounterClient(server, tls, namespace, watchIdleLimit);
         connections.add(client);
         return client;
     }
@@ -336,6 +346,7 @@ public final class Workload implements AutoCloseable {
             await(client, deadline);
         }
         for (var watch : watches.values()) {
+            watch.probeConnection(counters().getFirst());
             for (String counter : counters()) {
                 watch.awaitTold(counter, history(counter).lastAcknowledged(), deadline);
             }
