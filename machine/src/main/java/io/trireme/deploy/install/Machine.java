@@ -470,7 +470,7 @@ public final class Machine implements AutoCloseable {
                                         + Files.move(files.audit(), aside)
                                         + ".");
                     }
-                    Optional<ServerConfig> server = hadBackups ? findServer() : Optional.empty();
+                    Optional<ServerConfig> server = findServer();
                     wipe(false, Optional.empty());
                     // Its first backup would be the newest one there, and may have lost its key.
                     if (server.isPresent()) {

@@ -57,7 +57,7 @@ public final class MachineCheck {
                         server, Endpoint.adminTls(server.pkiDir()), StatusReader.TIMEOUT);
         try (var reader = StatusReader.of(servers, StatusReader.TIMEOUT)) {
             Diagnosis diagnosis = Diagnosis.afterStart(reader);
-            machine.report("\n" + diagnosis.problemText() + diagnosis.summary());
+            machine.result("\n" + diagnosis.problemText() + diagnosis.summary());
         }
     }
 

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.api.names.IpRange;
 import io.trireme.deploy.admin.RejectedException;
+import io.trireme.deploy.backup.BackupDirectory;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.wait.Wait;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -335,6 +337,28 @@ final class MachineCleanupTest {
         assertFalse(Files.exists(files.etc()));
         assertFalse(Files.exists(files.store()));
         assertEquals(Set.of(), running);
+    }
+
+    @Test
+    void failedFirstRunDeletesItsBackupInAnotherDirectory() throws Exception {
+        Path nas = root.resolve("nas");
+        write(nas.resolve("old.backup"), "");
+        Wait.Attempt<Void, IOException> steps =
+                () -> {
+                    var server = install(Map.of("backup-dir", nas.toString())).validate();
+                    String archive = new BackupDirectory(server).archive().toString();
+                    write(Path.of(archive.replaceFirst("archive$", "29990101T000000Z.backup")), "");
+                    throw new IOException("no quorum");
+                };
+
+        assertFails(
+                IOException.class,
+                "no quorum",
+                () -> machine.install(new InstallRecord("init", "", ""), steps, () -> {}));
+
+        try (var left = Files.list(nas)) {
+            assertEquals(List.of(nas.resolve("old.backup")), left.toList());
+        }
     }
 
     @Test
