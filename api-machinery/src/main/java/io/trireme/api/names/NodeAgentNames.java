@@ -17,6 +17,9 @@ public final class NodeAgentNames {
     /** On a Node, with any value: its agent may be away, so fast node failover waits longer. */
     public static final String MAINTENANCE_ANNOTATION = "trireme.io/maintenance";
 
+    /** The value of {@link #MAINTENANCE_ANNOTATION} that the Raft leader sets and removes. */
+    public static final String MAINTENANCE_BY_OPERATION = "operation";
+
     /** The domain of {@link #kubeletName}. It exists only in certificates, not in DNS. */
     public static final String KUBELET_DOMAIN = ".kubelet.trireme.internal";
 

@@ -1,5 +1,7 @@
 package io.trireme.deploy.operations;
 
+import com.google.common.collect.Maps;
+
 import io.fabric8.kubernetes.api.model.Node;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.client.ApiClient;
@@ -14,23 +16,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** An annotation that the Raft leader keeps on at most one Node. For one thread. */
 final class NodeAnnotation {
     private final Nodes nodes;
+    private final Predicate<String> isOwnValue;
     private final TreeSet<String> annotated = new TreeSet<>();
     private boolean swept;
 
     /** The annotation on the cluster's Nodes. */
     interface Nodes {
-        List<String> annotated();
+        /** Its values, by Node. */
+        Map<String, String> annotated();
 
         /** Sets or removes it. A Node that is gone is ignored. */
         void annotate(String node, Optional<String> value) throws InterruptedException;
     }
 
-    NodeAnnotation(Nodes nodes) {
+    NodeAnnotation(Nodes nodes, Predicate<String> isOwnValue) {
+        this.isOwnValue = isOwnValue;
         this.nodes = nodes;
     }
 
@@ -42,7 +49,7 @@ final class NodeAnnotation {
     /** A leader's first call also removes what its predecessors have left. */
     void removeExcept(Optional<String> kept) throws InterruptedException {
         if (!swept) {
-            annotated.addAll(nodes.annotated());
+            annotated.addAll(Maps.filterValues(nodes.annotated(), isOwnValue::test).keySet());
             swept = true;
         }
         for (String node : List.copyOf(annotated)) {
@@ -53,18 +60,23 @@ final class NodeAnnotation {
         }
     }
 
-    /** Call it while another server leads. */
-    void standBy() {
+    /** Has the next removal search all Nodes. Call it while another server leads. */
+    void sweepAgain() {
         swept = false;
     }
 
     record ApiNodes(String key, ObjectReader objects, Supplier<ApiClient> admin) implements Nodes {
         @Override
-        public List<String> annotated() {
+        public Map<String, String> annotated() {
             return objects.list(ObservedCluster.NODES, "").stream()
                     .filter(node -> node.at("/metadata/annotations").has(key))
-                    .map(node -> node.at("/metadata/name").asString(""))
-                    .toList();
+                    .collect(
+                            Collectors.toMap(
+                                    node -> node.at("/metadata/name").asString(""),
+                                    node ->
+                                            node.at("/metadata/annotations")
+                                                    .path(key)
+                                                    .asString("")));
         }
 
         @Override

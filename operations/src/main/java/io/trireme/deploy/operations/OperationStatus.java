@@ -1,6 +1,9 @@
 package io.trireme.deploy.operations;
 
+import io.trireme.deploy.report.Problem;
+
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * An operation without its plan. The components are the fields of a JSON document.
@@ -57,5 +60,18 @@ public record OperationStatus(
             return current.failures() > 0 ? "paused after failures: " + current.detail() : "paused";
         }
         return waitingFor.isEmpty() ? current.detail() : "waiting: " + waitingFor;
+    }
+
+    /** A paused operation blocks all others, and leaves its change half done. */
+    public Optional<Problem> findProblem() {
+        if (!progress.paused() || progress.current().running()) {
+            return Optional.empty();
+        }
+        String resume = "trireme operation resume";
+        return Optional.of(
+                progress.current().failures() > 0
+                        ? Problem.error(
+                                "operation-stuck", describe() + "; fix the cause first", resume)
+                        : Problem.warning("operation-paused", describe(), resume));
     }
 }

@@ -55,7 +55,7 @@ public final class TaskNotifier implements OperationLoops.Observer {
         this.operations = operations;
         this.server = server;
         this.starter = starter;
-        this.hint = new NodeAnnotation(nodes);
+        this.hint = new NodeAnnotation(nodes, _ -> true);
         this.nanos = nanos;
     }
 
@@ -75,7 +75,7 @@ public final class TaskNotifier implements OperationLoops.Observer {
         if (leader) {
             hint.removeExcept(machine);
         } else {
-            hint.standBy();
+            hint.sweepAgain();
         }
     }
 

@@ -55,6 +55,10 @@ record NodeCounts(int total, int ready, int real, int realReady, List<Problem> p
                 .flatMap(node -> findDuplicate(node).stream())
                 .limit(NAMED_MAX)
                 .forEach(problems::add);
+        nodes.stream()
+                .flatMap(node -> findMaintenance(node).stream())
+                .limit(NAMED_MAX)
+                .forEach(problems::add);
         return new NodeCounts(
                 nodes.size(),
                 ready.size(),
@@ -116,6 +120,21 @@ record NodeCounts(int total, int ready, int real, int realReady, List<Problem> p
                                                 text,
                                                 "sudo trireme leave --force")
                                         .on("the copy"));
+    }
+
+    /** Nothing removes a mark that an administrator or the node itself has set. */
+    private static Optional<Problem> findMaintenance(JsonNode node) {
+        String key = NodeAgentNames.MAINTENANCE_ANNOTATION;
+        JsonNode mark = node.at("/metadata/annotations").path(key);
+        if (!mark.isString() || mark.asString().equals(NodeAgentNames.MAINTENANCE_BY_OPERATION)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                Problem.warning(
+                        "node-maintenance",
+                        "node %s is marked for maintenance, which delays fast failover"
+                                .formatted(name(node)),
+                        "kubectl annotate node %s %s-".formatted(name(node), key)));
     }
 
     private static int countReal(List<? extends JsonNode> nodes) {

@@ -10,6 +10,7 @@ import io.trireme.store.memory.InMemoryStore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,8 +32,8 @@ final class TaskNotifierTest implements NodeAnnotation.Nodes {
     }
 
     @Override
-    public List<String> annotated() {
-        return List.copyOf(annotations.keySet());
+    public Map<String, String> annotated() {
+        return Map.copyOf(annotations);
     }
 
     @Override
@@ -139,10 +140,10 @@ final class TaskNotifierTest implements NodeAnnotation.Nodes {
     @Test
     void maintenanceMarkOutlastsALeaderAndARollbackButNotTheOperation() throws Exception {
         submit("server-2");
-        new MaintenanceMarker(true, this).observe(operations.find(), true);
+        new MaintenanceMarker(true, this, () -> nanos).observe(operations.find(), true);
         assertEquals(Set.of("server-2"), annotations.keySet());
 
-        var successor = new MaintenanceMarker(true, this);
+        var successor = new MaintenanceMarker(true, this, () -> nanos);
         endTask("server-2", TaskSource.Result.FAILED);
         successor.observe(operations.find(), true);
         assertEquals(Set.of("server-2"), annotations.keySet());
@@ -155,8 +156,8 @@ final class TaskNotifierTest implements NodeAnnotation.Nodes {
     @Test
     void maintenanceMarkNeedsTheLeaderFastFailoverAndNoPause() throws Exception {
         submit("worker-1");
-        var marker = new MaintenanceMarker(true, this);
-        new MaintenanceMarker(false, this).observe(operations.find(), true);
+        var marker = new MaintenanceMarker(true, this, () -> nanos);
+        new MaintenanceMarker(false, this, () -> nanos).observe(operations.find(), true);
         marker.observe(operations.find(), false);
         assertEquals(Map.of(), annotations);
 
@@ -168,6 +169,19 @@ final class TaskNotifierTest implements NodeAnnotation.Nodes {
         operations.control(Operations.Control.RESUME, "ann");
         marker.observe(operations.find(), true);
         assertEquals(Set.of("worker-1"), annotations.keySet());
+    }
+
+    @Test
+    void leaderRemovesARestoredOrLateMarkButNotAnAdministrators() throws Exception {
+        annotations.putAll(Map.of("restored", "operation", "own", "manual"));
+        var marker = new MaintenanceMarker(true, this, () -> nanos);
+        marker.observe(Optional.empty(), true);
+        assertEquals(Set.of("own"), annotations.keySet());
+
+        annotations.put("late", "operation");
+        nanos += Duration.ofMinutes(1).toNanos();
+        marker.observe(Optional.empty(), true);
+        assertEquals(Set.of("own"), annotations.keySet());
     }
 
     private void endTask(String machine, TaskSource.Result result) throws InterruptedException {

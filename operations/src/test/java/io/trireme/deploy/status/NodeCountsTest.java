@@ -7,6 +7,7 @@ import io.trireme.deploy.report.Problem;
 
 import org.junit.jupiter.api.Test;
 
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.util.Collections;
@@ -41,5 +42,23 @@ final class NodeCountsTest {
 
         assertEquals(6, problems.size());
         assertEquals("nodes that are not Ready: 40 of 40", problems.getLast().message());
+    }
+
+    private static JsonNode marked(String value) {
+        return JsonMapper.shared()
+                .readTree(
+                        """
+    {"metadata":{"name":"%1$s","annotations":{"trireme.io/maintenance":"%1$s"}},
+     "status":{"conditions":[{"type":"Ready","status":"True"}]}}"""
+                                .formatted(value));
+    }
+
+    @Test
+    void maintenanceMarkIsReportedUnlessItIsAnOperations() {
+        var nodes = List.of(marked("operation"), marked("manual"));
+
+        assertEquals(
+                List.of("kubectl annotate node manual trireme.io/maintenance-"),
+                NodeCounts.of(nodes).problems().stream().map(Problem::command).toList());
     }
 }

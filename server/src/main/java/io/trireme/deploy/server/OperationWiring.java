@@ -161,8 +161,9 @@ final class OperationWiring implements StatusSource {
 
     @Override
     public List<Problem> problems(ServerReports servers) {
-        if (findOperation().filter(Operation::active).isPresent()) {
-            return List.of();
+        var active = operations.findStatus().filter(one -> one.progress().phase().active());
+        if (active.isPresent()) {
+            return active.get().findProblem().stream().toList();
         }
         var builds = servers.read("/setup/build", RunningBuild.class);
         builds.keySet().retainAll(servers.reachable());
