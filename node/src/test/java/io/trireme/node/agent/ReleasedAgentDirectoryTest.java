@@ -8,6 +8,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,18 +23,24 @@ import java.util.List;
 import java.util.Random;
 
 /** An upgraded agent must find all that it needs to start without a token and without a server. */
+@ParameterizedClass
+@ValueSource(strings = {"0.2.0", "0.3.0"})
 final class ReleasedAgentDirectoryTest {
-    private static final Path RECORDED = Path.of("src/test/resources/released/0.2.0/agent.zip");
+    @Parameter String release;
 
     private DataDirectory directory;
 
     @BeforeEach
     void unpack(@TempDir Path root) throws IOException {
         directory = DataDirectory.open(root);
-        try (var zip = FileSystems.newFileSystem(RECORDED);
-                var files = Files.list(zip.getPath("agent"))) {
-            for (Path file : files.toList()) {
-                Files.write(root.resolve(file.toString()), Files.readAllBytes(file));
+        try (var zip =
+                        FileSystems.newFileSystem(
+                                Path.of("src/test/resources/released", release, "agent.zip"));
+                var files = Files.walk(zip.getPath("agent"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Path copy = root.resolve(file.toString());
+                Files.createDirectories(copy.getParent());
+                Files.write(copy, Files.readAllBytes(file));
             }
         }
     }
