@@ -73,10 +73,11 @@ final class InstallIT {
         joinServer = printed.getFirst() + NO_EVICTION;
         joinWorker = printed.getLast() + NO_EVICTION;
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            var second = threads.submit(() -> succeed("node-2", joinServer));
+            var second = threads.submit(() -> machines.type("node-2", joinServer));
             succeed(THIRD, joinServer);
-            assertTrue(second.get().contains("Node node-2 is Ready."), second.get());
-            assertTrue(second.get().contains("Checking node node-2"), second.get());
+            var joined = second.get().requireSuccess();
+            assertTrue(joined.out().contains("Node node-2 is Ready."), joined::describe);
+            assertTrue(joined.err().contains("Checking node node-2"), joined::describe);
         }
         System.out.printf("three Ready nodes after %.1f s%n", (System.nanoTime() - start) / 1e9);
     }

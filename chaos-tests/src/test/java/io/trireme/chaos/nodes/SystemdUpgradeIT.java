@@ -209,7 +209,7 @@ final class SystemdUpgradeIT {
     private static void assertEnds(int exit, String pattern, Result result) {
         assertEquals(exit, result.exit(), result::describe);
         assertTrue(
-                (result.out() + result.err()).matches("(?s).*(" + pattern + ").*"),
+                (result.err() + result.out()).matches("(?s).*(" + pattern + ").*"),
                 result::describe);
     }
 

@@ -56,7 +56,7 @@ final class UpgradeApplyIT {
             assertTrue(
                     cluster.process("server-1").info().commandLine().orElseThrow().contains(build));
             cluster.kill("balancer");
-            assertTrue(cluster.trireme("up").requireSuccess().out().contains(build));
+            assertTrue(cluster.trireme("up").requireSuccess().err().contains(build));
             assertTrue(
                     cluster.process("balancer").info().commandLine().orElseThrow().contains(build));
         }
