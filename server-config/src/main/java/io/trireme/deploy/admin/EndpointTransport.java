@@ -9,7 +9,10 @@ import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.kubeconfig.Credentials.Snapshot;
 
+import java.net.URI;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
@@ -20,11 +23,16 @@ import javax.net.ssl.SSLContext;
  * A transport that authenticates each call, and repeats it once with new credentials after a 401.
  */
 public final class EndpointTransport implements ApiTransport {
-    private final Endpoint endpoint;
+    private static final String PROBE = "/trireme/v1/status";
+
     private final UnaryOperator<HttpTransportConfig> limits;
 
     /** An exec plugin may replace the certificate while calls still use the previous one. */
-    private final Map<SSLContext, HttpTransport> transports = new ConcurrentHashMap<>();
+    private final Map<Key, HttpTransport> transports = new ConcurrentHashMap<>();
+
+    private volatile Endpoint endpoint;
+
+    private record Key(List<URI> servers, SSLContext tls) {}
 
     /**
      * @param limits sets the timeouts
@@ -36,77 +44,82 @@ public final class EndpointTransport implements ApiTransport {
 
     @Override
     public ApiResponse call(ApiCall call) throws InterruptedException {
-        requireForwardingBefore(call);
-        for (boolean first = true; ; first = false) {
-            Snapshot credentials = endpoint.authenticate();
-            ApiResponse response = transport(credentials).call(withHeaders(call, credentials));
-            if (isMisdirected(response.status(), response.headers())) {
-                throw misdirected(call);
-            }
-            if (!(first
-                    && response.status() == 401
-                    && endpoint.credentials().invalidate(credentials))) {
-                return response;
-            }
+        Endpoint via = route(call);
+        Snapshot credentials = via.authenticate();
+        ApiResponse response =
+                transport(via, credentials).call(withHeaders(call, via, credentials));
+        if (response.status() == 401 && via.credentials().invalidate(credentials)) {
+            credentials = via.authenticate();
+            response = transport(via, credentials).call(withHeaders(call, via, credentials));
         }
+        if (isMisdirected(via, response.status(), response.headers())) {
+            bypassForwarding(call, via);
+            return call(call);
+        }
+        return response;
     }
 
     @Override
     public ApiStream stream(ApiCall call) throws InterruptedException {
-        requireForwardingBefore(call);
-        for (boolean first = true; ; first = false) {
-            Snapshot credentials = endpoint.authenticate();
-            ApiStream response = transport(credentials).stream(withHeaders(call, credentials));
-            if (isMisdirected(response.status(), response.headers())) {
-                response.close();
-                throw misdirected(call);
-            }
-            if (!(first
-                    && response.status() == 401
-                    && endpoint.credentials().invalidate(credentials))) {
-                return response;
-            }
+        Endpoint via = route(call);
+        Snapshot credentials = via.authenticate();
+        ApiStream response =
+                transport(via, credentials).stream(withHeaders(call, via, credentials));
+        if (response.status() == 401 && via.credentials().invalidate(credentials)) {
             response.close();
+            credentials = via.authenticate();
+            response = transport(via, credentials).stream(withHeaders(call, via, credentials));
         }
+        if (isMisdirected(via, response.status(), response.headers())) {
+            response.close();
+            bypassForwarding(call, via);
+            return stream(call);
+        }
+        return response;
     }
 
     /**
-     * Tries a read first: a server of 0.3.0 ignores the header, and would apply the write itself.
+     * Tries a read that every release has first. A server of 0.3.0 ignores the header, and would
+     * apply a write itself, or report a route as missing that the named server has.
      */
-    private void requireForwardingBefore(ApiCall call) throws InterruptedException {
-        if (endpoint.forwardTo().isPresent() && !call.readOnly()) {
-            var _ = call(ApiCall.get("/trireme/v1/status"));
+    private Endpoint route(ApiCall call) throws InterruptedException {
+        if (endpoint.forwardTo().isPresent() && !call.pathAndQuery().equals(PROBE)) {
+            var _ = call(ApiCall.get(PROBE));
         }
+        return endpoint;
     }
 
-    private boolean isMisdirected(int status, Map<String, String> headers) {
+    private static boolean isMisdirected(Endpoint via, int status, Map<String, String> headers) {
         return status < 300
-                && endpoint.forwardTo()
-                        .filter(name -> !name.equals(headers.get(AdminClient.SERVER_HEADER)))
+                && via.forwardTo()
+                        .filter(peer -> !peer.name().equals(headers.get(AdminClient.SERVER_HEADER)))
                         .isPresent();
     }
 
-    private ApiUnreachableException misdirected(ApiCall call) {
-        String message =
-                "the server that received the request is too old to forward it to "
-                        + endpoint.forwardTo().orElseThrow();
-        return call.readOnly()
-                ? ApiUnreachableException.withoutEffect(message, null)
-                : ApiUnreachableException.outcomeUnknown(message, null);
+    /** Calls the named server at its own address from now on. Only a read may be repeated there. */
+    private void bypassForwarding(ApiCall call, Endpoint via) {
+        Endpoint.Peer peer = via.forwardTo().orElseThrow();
+        endpoint = new Endpoint(List.of(peer.address()), via.credentials(), Optional.empty());
+        if (!call.readOnly()) {
+            throw ApiUnreachableException.outcomeUnknown(
+                    "the server that received the request is too old to forward it to "
+                            + peer.name(),
+                    null);
+        }
     }
 
-    private HttpTransport transport(Snapshot credentials) {
+    private HttpTransport transport(Endpoint via, Snapshot credentials) {
         return transports.computeIfAbsent(
-                credentials.tls(),
-                tls ->
+                new Key(via.servers(), credentials.tls()),
+                key ->
                         new HttpTransport(
-                                limits.apply(HttpTransportConfig.of(endpoint.servers(), tls))));
+                                limits.apply(HttpTransportConfig.of(key.servers(), key.tls()))));
     }
 
-    private ApiCall withHeaders(ApiCall call, Snapshot credentials) {
+    private static ApiCall withHeaders(ApiCall call, Endpoint via, Snapshot credentials) {
         var headers = new TreeMap<>(call.headers());
         headers.putAll(credentials.headers());
-        endpoint.forwardTo().ifPresent(name -> headers.put(AdminClient.SERVER_HEADER, name));
+        via.forwardTo().ifPresent(peer -> headers.put(AdminClient.SERVER_HEADER, peer.name()));
         return new ApiCall(call.method(), call.pathAndQuery(), headers, call.body());
     }
 

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * A cluster that is known by a kubeconfig's one address, which may be the only one in reach.
  *
  * <p>A request for one server goes to that address too, and is forwarded. Only if the address is a
- * server's own do the other servers stand in for it while it is down.
+ * server's own do the servers that it reaches stand in for it while it is down.
  */
 public final class RemoteCluster implements AdminClient.Connector, ServerDiscovery {
     private final Endpoint named;
@@ -70,32 +70,43 @@ public final class RemoteCluster implements AdminClient.Connector, ServerDiscove
         JsonNode cluster = AdminClient.read(response, JsonNode.class);
         HostPort entry = HostPort.parse(named.servers().getFirst().toString()).orElseThrow();
         var apis = new TreeMap<String, HostPort>();
+        var reported = new ArrayList<HostPort>();
         for (JsonNode server : cluster.path("servers")) {
-            apis.put(
-                    server.path("name").asString(""),
-                    HostPort.parse(server.path("apiUrl").asString("")).orElse(entry));
+            HostPort api = HostPort.parse(server.path("apiUrl").asString("")).orElse(entry);
+            if (server.path("reachable").asBoolean(false)) {
+                reported.add(api);
+            } else {
+                // This URL may come from a Lease. In a restored copy, that names the original's
+                // server.
+                HostPort peer =
+                        HostPort.parse(server.path("peerAddress").asString("")).orElse(entry);
+                api = new HostPort(peer.host(), api.port());
+            }
+            apis.put(server.path("name").asString(""), api);
         }
         boolean namesServer =
                 apis.values().stream()
                         .map(HostPort::socketAddress)
                         .anyMatch(entry.socketAddress()::equals);
-        addresses =
-                namesServer
-                        ? Stream.concat(Stream.of(entry), apis.values().stream())
-                                .distinct()
-                                .map(HostPort::url)
-                                .toList()
-                        : named.servers();
-        // Servers of 0.3.0 do not forward, so each must be in reach.
-        boolean forwards = response.headers().containsKey(AdminClient.SERVER_HEADER);
+        if (namesServer || addresses.size() > 1) {
+            addresses =
+                    Stream.concat(Stream.of(entry), reported.stream())
+                            .distinct()
+                            .map(HostPort::url)
+                            .toList();
+        } else {
+            addresses = named.servers();
+        }
         var servers = new ArrayList<Server>();
         apis.forEach(
                 (name, api) -> {
+                    var peer = new Endpoint.Peer(name, api.url());
+                    // Servers of 0.3.0 do not forward, so each must be in reach.
                     Endpoint endpoint =
-                            forwards
+                            response.headers().containsKey(AdminClient.SERVER_HEADER)
                                     ? new Endpoint(
-                                            addresses, named.credentials(), Optional.of(name))
-                                    : named.at(List.of(api.url()));
+                                            addresses, named.credentials(), Optional.of(peer))
+                                    : named.at(List.of(peer.address()));
                     servers.add(new Server(name, api, endpoint, Optional.empty(), ""));
                 });
         return servers;

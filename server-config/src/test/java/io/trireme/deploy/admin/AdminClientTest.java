@@ -31,6 +31,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,6 +60,7 @@ final class AdminClientTest {
     @TempDir private static Path root;
     private static HttpsServer server;
     private static final List<String> methods = new CopyOnWriteArrayList<>();
+    private static final List<String> hosts = new CopyOnWriteArrayList<>();
 
     private Instant now = Instant.parse("2030-01-01T00:00:00Z");
 
@@ -90,6 +92,7 @@ final class AdminClientTest {
     private static void respond(HttpsExchange exchange) throws IOException {
         try (exchange) {
             methods.add(exchange.getRequestMethod());
+            hosts.add(exchange.getRequestHeaders().getFirst("host"));
             exchange.getRequestBody().readAllBytes();
             var headers = exchange.getRequestHeaders();
             String caller =
@@ -115,6 +118,7 @@ final class AdminClientTest {
     @BeforeEach
     void forget() throws IOException {
         methods.clear();
+        hosts.clear();
         Files.deleteIfExists(root.resolve("runs"));
     }
 
@@ -221,14 +225,46 @@ final class AdminClientTest {
     }
 
     @Test
-    void writeForAnotherServerIsNotSentToOneThatCannotForward() throws Exception {
+    void writeForAnotherServerBypassesOneThatCannotForward() throws Exception {
         Endpoint any = endpoint(CA, "token: t");
-        var named = new Endpoint(any.servers(), any.credentials(), Optional.of("b"));
-        assertTrue(
-                assertThrows(IOException.class, () -> caller(named))
-                        .getMessage()
-                        .contains("too old to forward it to b"));
-        assertEquals(List.of("GET"), methods);
+        // The same server under another name stands for b.
+        String own = "localhost:" + server.getAddress().getPort();
+        var peer = new Endpoint.Peer("b", URI.create("https://" + own));
+
+        assertEquals(
+                "Bearer t",
+                caller(new Endpoint(any.servers(), any.credentials(), Optional.of(peer))));
+
+        assertEquals(List.of("GET", "GET", "POST"), methods);
+        assertEquals(List.of(any.servers().getFirst().getAuthority(), own, own), hosts);
+    }
+
+    @Test
+    void addressFromTheLeaseOfASilentServerIsNeverCalled() throws Exception {
+        Endpoint entry = endpoint(CA, "token: t");
+        URI url = entry.servers().getFirst();
+        String document =
+                """
+    {"servers": [
+      {"name": "a", "reachable": true, "apiUrl": "%s"},
+      {"name": "b", "reachable": true, "apiUrl": "https://127.0.0.2:1"},
+      {"name": "c", "reachable": false, "apiUrl": "https://127.0.0.9:1", "peerAddress": "127.0.0.3:2"}]}
+    """
+                        .formatted(url);
+        server.createContext(
+                "/trireme/v1/cluster",
+                exchange -> {
+                    try (exchange) {
+                        exchange.sendResponseHeaders(200, 0);
+                        exchange.getResponseBody().write(document.getBytes(StandardCharsets.UTF_8));
+                    }
+                });
+        var cluster = new RemoteCluster(entry, Duration.ofMinutes(2));
+
+        assertEquals(
+                List.of(URI.create("https://127.0.0.3:1")),
+                cluster.servers().getLast().endpoint().servers());
+        assertEquals(List.of(url, URI.create("https://127.0.0.2:1")), cluster.find().servers());
     }
 
     private void assertFails(String message, String cluster, String user) {
