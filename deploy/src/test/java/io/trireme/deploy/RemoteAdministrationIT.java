@@ -18,6 +18,7 @@ import io.trireme.deploy.pki.CertificateAuthority;
 import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.deploy.pki.RecoveryKeys;
 import io.trireme.deploy.pki.UserCertificate;
+import io.trireme.deploy.rotation.CredentialRoute;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -178,6 +179,23 @@ final class RemoteAdministrationIT {
 
         assertEquals(members, run(admin, "store member list"));
         awaitReady();
+    }
+
+    @Test
+    void neitherALoopNorARequestAboutCredentialsIsForwarded() throws InterruptedException {
+        var first = Endpoint.asAdmin(cluster.layout().servers().getFirst().api(), pki());
+        try (var client = new AdminClient(first, AdminClient.TIMEOUT)) {
+            var credential =
+                    ApiCall.get(CredentialRoute.PATH)
+                            .withHeader(AdminClient.SERVER_HEADER, "server-2");
+            var loop =
+                    ApiCall.get("/trireme/v1/status")
+                            .withHeader(AdminClient.SERVER_HEADER, "server-2")
+                            .withHeader("trireme-forwarded-by", "server-3");
+
+            assertEquals(400, client.call(credential).status());
+            assertEquals(421, client.call(loop).status());
+        }
     }
 
     private static ControlPlane open(String name, String... settings) throws IOException {

@@ -24,6 +24,7 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.deploy.rotation.CredentialRoute;
 import io.trireme.store.Members;
 
 import java.io.IOException;
@@ -83,6 +84,13 @@ final class PeerForwarding {
             throws InterruptedException {
         if (user.in(User.UNAUTHENTICATED)) {
             throw failure(403, "Forbidden", "anonymous requests are not forwarded");
+        }
+        // The other server would take this server's administrator certificate for the caller's.
+        if (request.path().equals(CredentialRoute.PATH)) {
+            throw failure(
+                    400,
+                    "BadRequest",
+                    "a request about the caller's credentials cannot be forwarded");
         }
         if (request.headers().has(FORWARDED)) {
             throw failure(
