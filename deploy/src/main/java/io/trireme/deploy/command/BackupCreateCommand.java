@@ -161,6 +161,7 @@ class BackupCreateCommand implements Callable<Integer> {
     }
 
     private void explain(Path target, BackupRoutes.Preview source) {
+        cluster.announce();
         PrintWriter out = spec.commandLine().getOut();
         out.printf("The backup saves the cluster's store to a new file, %s:%n", target);
         BackupText.line(out, "cluster", source.clusterId());

@@ -36,7 +36,7 @@ record BackupListing(SortedMap<String, BackupInventory> servers, List<String> wa
                 servers.put(server.name(), BackupInventory.read(server));
             }
         }
-        if (cluster.isRemote() || cluster.server().isPresent()) {
+        if (cluster.findLocal().isEmpty()) {
             try (var client = cluster.client(timeout)) {
                 var responses =
                         ServerResponses.collect(

@@ -90,6 +90,7 @@ public final class CertificatesCommand implements Runnable {
                                     .formatted(cluster.name()));
             return status(output);
         }
+        cluster.announce();
         CertificateReport report =
                 cluster.isRemote()
                         ? callServers(AdminClient.emptyPost(CertificateRoutes.RENEW))

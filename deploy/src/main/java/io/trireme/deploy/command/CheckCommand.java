@@ -58,9 +58,7 @@ public final class CheckCommand implements Callable<Integer> {
         }
         var check = new ClusterCheck(timeout, new SecureRandom(), this::progress);
         CheckReport report =
-                nodes.isEmpty() && cluster.isWorker()
-                        ? checkWorker(check)
-                        : check.asAdmin(cluster.endpoint(), nodes);
+                nodes.isEmpty() && cluster.isWorker() ? checkWorker(check) : checkCluster(check);
         var out = spec.commandLine().getOut();
         if (format.isJson()) {
             format.print(out, report);
@@ -69,6 +67,17 @@ public final class CheckCommand implements Callable<Integer> {
             out.flush();
         }
         return report.passed() ? 0 : 1;
+    }
+
+    private CheckReport checkCluster(ClusterCheck check) throws IOException, InterruptedException {
+        if (cluster.isRemote()) {
+            cluster.announce();
+            // The current context may be any Kubernetes cluster. This fails unless it is Trireme's.
+            try (var client = cluster.client()) {
+                var _ = client.servers();
+            }
+        }
+        return check.asAdmin(cluster.endpoint(), nodes);
     }
 
     private CheckReport checkWorker(ClusterCheck check) throws IOException, InterruptedException {

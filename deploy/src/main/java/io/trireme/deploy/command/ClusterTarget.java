@@ -5,6 +5,7 @@ import com.google.common.collect.Comparators;
 
 import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.admin.Endpoint;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.admin.RemoteCluster;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.CommandHint;
@@ -228,6 +229,11 @@ final class ClusterTarget {
         return isRemote() ? named.orElseThrow().name() : own.orElseThrow().name();
     }
 
+    /** Names the cluster on standard error, for a command that has no plan to name it in. */
+    void announce() {
+        note("Cluster: " + name());
+    }
+
     /** The namespace to use if the command names none. */
     String namespace() {
         choose();
@@ -236,7 +242,7 @@ final class ClusterTarget {
 
     /** The cluster's one address, for a command that stays with the server that it reaches. */
     Endpoint endpoint() {
-        choose();
+        requireNotDisplaced();
         return named.isPresent() ? namedEndpoint.get() : Endpoint.asAdmin(own().api(), pkiDir());
     }
 
@@ -246,6 +252,7 @@ final class ClusterTarget {
 
     /** A client that moves to another server when one fails. */
     AdminClient client(Duration timeout) {
+        requireNotDisplaced();
         if (isRemote()) {
             var cluster = new RemoteCluster(endpoint(), timeout);
             return new AdminClient(cluster, cluster, timeout);
@@ -260,16 +267,24 @@ final class ClusterTarget {
                 timeout);
     }
 
+    /** Keeps a call for a stopped cluster from reaching its restored copy. */
+    void requireNotDisplaced() {
+        if (findOwn().filter(OwnCluster::isDisplaced).isPresent()) {
+            throw new RejectedException(
+                    "%s is stopped, and something else listens at %s. Nothing was changed. If that is another cluster, name it with --dir"
+                            .formatted(own().name(), own().api()));
+        }
+    }
+
     /** A command line for the same cluster, to be shown to the user. */
     String hint(String arguments) {
         if (isRemote()) {
-            String name = named.orElseThrow().context().name();
             return CommandHint.of(
-                    arguments
-                            + (kubeconfig == null
-                                    ? ""
-                                    : " --kubeconfig " + ShellText.quoted(kubeconfig.toString()))
-                            + (name.isEmpty() ? "" : " --context " + ShellText.quoted(name)));
+                            arguments
+                                    + " "
+                                    + defaults.flags(
+                                            named.orElseThrow(), Optional.ofNullable(kubeconfig)))
+                    .strip();
         }
         return switch (own()) {
             case OwnCluster.Local(var cluster) -> CommandHint.of(arguments, cluster.folder());
@@ -284,6 +299,13 @@ final class ClusterTarget {
     Optional<NamedKubeconfig> findKubeconfig() {
         choose();
         return named;
+    }
+
+    /** The cluster of {@code trireme up}, if the command uses the files of one. */
+    Optional<LocalCluster> findLocal() {
+        return !isRemote() && own() instanceof OwnCluster.Local(var cluster)
+                ? Optional.of(cluster)
+                : Optional.empty();
     }
 
     Optional<OwnCluster> findOwn() {
@@ -342,10 +364,5 @@ final class ClusterTarget {
 
     Path pkiDir() {
         return own().pkiDir();
-    }
-
-    EtcdEndpoints doors() throws IOException {
-        Optional<ServerConfig> server = server();
-        return server.isPresent() ? EtcdEndpoints.of(server.get()) : EtcdEndpoints.of(local());
     }
 }

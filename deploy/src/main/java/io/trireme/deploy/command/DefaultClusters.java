@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.stream.Stream;
 
 /**
@@ -49,6 +50,7 @@ record DefaultClusters(Path local, MachineFiles machine, Map<String, String> env
         try {
             for (OwnCluster cluster : own()) {
                 if (kubeconfig.names(cluster)
+                        && !cluster.isDisplaced()
                         && Files.isReadable(ClusterPki.admin(cluster.pkiDir()).key())) {
                     return Optional.of(cluster);
                 }
@@ -92,6 +94,21 @@ record DefaultClusters(Path local, MachineFiles machine, Map<String, String> env
         return files.filter(Files::exists).toList();
     }
 
+    /**
+     * The flags that select a context again. The name alone is not enough: {@code KUBECONFIG} may
+     * be set for one command, and every kubeconfig that Trireme writes has the same name.
+     */
+    String flags(NamedKubeconfig chosen, Optional<Path> flagged) {
+        var flags = new StringJoiner(" ");
+        List<Path> variable = hasKubeconfigVariable() ? kubeconfigs() : List.of();
+        flagged.or(() -> variable.stream().findFirst().filter(_ -> variable.size() == 1))
+                .ifPresent(file -> flags.add("--kubeconfig " + ShellText.quoted(file.toString())));
+        if (!chosen.context().name().isEmpty()) {
+            flags.add("--context " + ShellText.quoted(chosen.context().name()));
+        }
+        return flags.toString();
+    }
+
     /** Describes the clusters that could be meant besides the first of {@link #own}. */
     List<String> others(List<OwnCluster> own) {
         var others = new ArrayList<String>();
@@ -103,10 +120,9 @@ record DefaultClusters(Path local, MachineFiles machine, Map<String, String> env
                 var usual = NamedKubeconfig.read(kubeconfigs(), Optional.empty());
                 if (!usual.names(own.getFirst())) {
                     others.add(
-                            "%s (--context %s)"
+                            "%s (%s)"
                                     .formatted(
-                                            usual.server().url(),
-                                            ShellText.quoted(usual.context().name())));
+                                            usual.server().url(), flags(usual, Optional.empty())));
                 }
             }
         } catch (ConfigException | IOException _) {

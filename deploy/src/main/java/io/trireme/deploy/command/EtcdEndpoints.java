@@ -74,6 +74,12 @@ record EtcdEndpoints(String clusterId, SequencedMap<String, HostPort> addresses,
                                 .require("copy the operator's etcd-client.* there")));
     }
 
+    static EtcdEndpoints of(ClusterTarget cluster) {
+        Optional<ServerConfig> server = cluster.server();
+        cluster.requireNotDisplaced();
+        return server.map(EtcdEndpoints::of).orElseGet(() -> of(cluster.local()));
+    }
+
     private static EtcdTls tls(ClientFiles client) {
         return new EtcdTls(client.ca(), client.certificate(), client.key());
     }
@@ -87,11 +93,11 @@ record EtcdEndpoints(String clusterId, SequencedMap<String, HostPort> addresses,
      * Empty if the command must use the Kubernetes API: from another machine, or without {@code
      * etcd-bind}.
      */
-    static Optional<EtcdEndpoints> find(ClusterTarget cluster) throws IOException {
+    static Optional<EtcdEndpoints> find(ClusterTarget cluster) {
         return cluster.isRemote()
                         || cluster.server().filter(own -> own.etcd().isEmpty()).isPresent()
                 ? Optional.empty()
-                : Optional.of(cluster.doors());
+                : Optional.of(of(cluster));
     }
 
     /**

@@ -38,6 +38,11 @@ sealed interface OwnCluster {
 
     List<Server> servers(Duration timeout) throws IOException, InterruptedException;
 
+    /** Whether its addresses lead to something else while it is stopped. */
+    default boolean isDisplaced() {
+        return this instanceof Local(var cluster) && cluster.processes().isDisplaced();
+    }
+
     /** A cluster of {@code trireme up}. */
     record Local(LocalCluster cluster) implements OwnCluster {
         /**

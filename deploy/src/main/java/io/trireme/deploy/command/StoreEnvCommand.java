@@ -33,7 +33,7 @@ public final class StoreEnvCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        EtcdEndpoints doors = cluster.doors();
+        EtcdEndpoints doors = EtcdEndpoints.of(cluster);
         export("API", "3");
         export(
                 "ENDPOINTS",

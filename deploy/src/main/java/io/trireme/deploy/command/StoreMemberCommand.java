@@ -98,8 +98,11 @@ public final class StoreMemberCommand implements Runnable {
             report.changed(before, after, options.dryRun);
             if (!added.equals(name)) {
                 throw new IOException(
-                        "the server at %s is not %s; to undo this: store member remove %s"
-                                .formatted(address, name, added));
+                        "the server at %s is not %s; to undo this: %s"
+                                .formatted(
+                                        address,
+                                        name,
+                                        cluster.hint("store member remove " + added)));
             }
             return 0;
         }
@@ -230,7 +233,7 @@ public final class StoreMemberCommand implements Runnable {
     /** By itself it would end only when it has missed its leader, and a learner never. */
     private void stopIfLocal(String name, MemberReport report)
             throws IOException, InterruptedException {
-        if (!cluster.isRemote() && cluster.server().isEmpty()) {
+        if (cluster.findLocal().isPresent()) {
             LocalCluster local = cluster.local();
             try (var _ = LocalCluster.lock(local.folder())) {
                 if (local.processes().hasServer(name)) {
@@ -267,7 +270,7 @@ public final class StoreMemberCommand implements Runnable {
             List<StoreMember> before,
             MemberOptions options)
             throws IOException, InterruptedException {
-        note("Cluster: " + cluster.name());
+        cluster.announce();
         try {
             Optional<List<StoreMember>> planned = client.check(change);
             if (planned.isEmpty() && options.dryRun) {
@@ -281,7 +284,7 @@ public final class StoreMemberCommand implements Runnable {
     }
 
     private String addressOf(String name) throws IOException {
-        if (cluster.isRemote() || cluster.server().isPresent()) {
+        if (cluster.findLocal().isEmpty()) {
             throw new ConfigException("specify the address with --peer");
         }
         return cluster.local().layout().servers().stream()

@@ -65,7 +65,7 @@ public final class StoreMoveLeaderCommand implements Callable<Integer> {
             return 0;
         }
         client.requireAddressOf(leader);
-        spec.commandLine().getErr().println("Cluster: " + cluster.name());
+        cluster.announce();
         out.printf("%s will transfer Raft leadership to %s.%n", leader, successor);
         out.printf("Reads and writes pause briefly until %s is the leader.%n", successor);
         if (dryRun) {

@@ -77,7 +77,7 @@ final class UpgradeApplyCommand implements Callable<Integer> {
         if (!Files.isDirectory(source)) {
             return apply(source, PackageInfo.verify(source, sha256));
         }
-        if (parent.cluster().isRemote() || parent.cluster().serverFile().isPresent()) {
+        if (parent.cluster().findLocal().isEmpty()) {
             throw new ConfigException(source + " is a directory; only a local cluster takes one");
         }
         if (sha256.isPresent()) {

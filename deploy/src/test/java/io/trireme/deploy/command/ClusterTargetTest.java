@@ -1,9 +1,11 @@
 package io.trireme.deploy.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.install.MachineFiles;
 
@@ -18,6 +20,7 @@ import picocli.CommandLine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -153,7 +156,36 @@ final class ClusterTargetTest {
     @Test
     void hintOutlastsAChangeOfTheCurrentContext() {
         assertEquals(
-                "./trireme status --context other", target("-", "-", "@/other", "").hint("status"));
+                "./trireme status --context other",
+                target("-", "-", "@/other:@/viewer", "").hint("status"));
+    }
+
+    @Test
+    void hintOutlastsAVariableThatWasSetForOneCommand() {
+        assertEquals(
+                "./trireme status --kubeconfig " + root + "/viewer --context trireme",
+                target("-", "-", "@/viewer", "").hint("status"));
+    }
+
+    @Test
+    void stoppedClusterIsNotTakenForTheCopyOnItsPort() throws IOException {
+        var stopped = LocalCluster.forThisProcess(root.resolve("stopped"), 1);
+        write("stopped/logs/balancer.out", "");
+        String flag = "--kubeconfig @/stopped/kubeconfig";
+        assertFalse(target("stopped", "-", "", flag).isRemote());
+
+        try (var copy = new ServerSocket()) {
+            copy.bind(stopped.layout().balancer().socketAddress());
+            ClusterTarget target = target("stopped", "-", "", "");
+
+            assertThrows(RejectedException.class, target::client);
+            assertThrows(RejectedException.class, target::endpoint);
+            assertThrows(RejectedException.class, () -> EtcdEndpoints.find(target));
+            assertTrue(target("stopped", "-", "", flag).isRemote());
+
+            stopped.processes().register("balancer", ProcessHandle.current());
+            assertFalse(target("stopped", "-", "", flag).isRemote());
+        }
     }
 
     private ClusterTarget target(String local, String machine, String variable, String flags) {

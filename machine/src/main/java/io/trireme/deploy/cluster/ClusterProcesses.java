@@ -6,6 +6,7 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.wait.Wait;
 
 import java.io.IOException;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -99,6 +100,22 @@ public final class ClusterProcesses {
 
     public void stopRunners() throws IOException, InterruptedException {
         stop(machines().stream().map(ClusterProcesses::runnerOf).toList(), _ -> {});
+    }
+
+    /**
+     * Whether the cluster was stopped, and something else now listens on its port. That may be a
+     * restored copy, which accepts the same certificates.
+     */
+    public boolean isDisplaced() {
+        if (Files.notExists(outputFile(BALANCER))
+                || controlPlaneNames().stream().map(this::pidFile).anyMatch(Files::exists)) {
+            return false;
+        }
+        try (var _ = SocketChannel.open(layout.balancer().socketAddress())) {
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     public Optional<ProcessHandle> find(String name) throws IOException {
@@ -266,6 +283,10 @@ public final class ClusterProcesses {
     }
 
     public ProcessFile processFile(String name) {
-        return new ProcessFile(folder.resolve("run").resolve(name + ".pid"));
+        return new ProcessFile(pidFile(name));
+    }
+
+    private Path pidFile(String name) {
+        return folder.resolve("run").resolve(name + ".pid");
     }
 }
