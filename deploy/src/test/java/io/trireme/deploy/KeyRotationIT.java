@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import tools.jackson.databind.json.JsonMapper;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -101,7 +103,9 @@ final class KeyRotationIT {
             assertEquals("b2xk", server.call("GET", SECRETS + "/s", "").at("/data/a").asString());
             assertEquals(0, server.call("GET", "/api/v1/nodes", "").required("items").size());
             await().atMost(LIMIT).until(() -> warnsOfTheKey(server));
-            run("drill", "secrets", "rotate-recovery-key", "--yes");
+            String json = run("drill", "secrets", "rotate-recovery-key", "--yes", "-o", "json");
+            // The mapper rejects text after the document.
+            assertTrue(JsonMapper.shared().readTree(json).has("operation"));
             await().atMost(LIMIT).until(() -> !warnsOfTheKey(server));
         }
     }

@@ -56,11 +56,7 @@ final class ArchivePurge {
     static ArchiveReport purgeAndWait(StatusReader reader, WaitOption wait, Consumer<String> out)
             throws IOException, InterruptedException {
         long revision =
-                reader.call(
-                                ArchiveReport.responding(reader).getFirst(),
-                                "POST",
-                                ArchiveRoutes.PURGE,
-                                "")
+                reader.post(ArchiveReport.responding(reader).getFirst(), ArchiveRoutes.PURGE, "")
                         .required("revision")
                         .asLong();
         ArchiveReport after =

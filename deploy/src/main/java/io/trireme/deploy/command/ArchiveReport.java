@@ -7,8 +7,6 @@ import io.trireme.deploy.status.StatusReader;
 import io.trireme.deploy.status.StatusTable;
 import io.trireme.store.ClusterVersion;
 
-import tools.jackson.databind.json.JsonMapper;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,11 +25,7 @@ record ArchiveReport(SortedMap<String, ArchiveStatus> servers) {
         var statuses = new TreeMap<String, ArchiveStatus>();
         for (ServerStatus server : responding(reader)) {
             statuses.put(
-                    server.name(),
-                    JsonMapper.shared()
-                            .treeToValue(
-                                    reader.call(server, "GET", ArchiveRoutes.STATUS, ""),
-                                    ArchiveStatus.class));
+                    server.name(), reader.get(server, ArchiveRoutes.STATUS, ArchiveStatus.class));
         }
         return new ArchiveReport(statuses);
     }

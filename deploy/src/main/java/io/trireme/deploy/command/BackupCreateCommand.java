@@ -80,11 +80,8 @@ class BackupCreateCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         try (var secrets = NewFile.begin(RestorePoint.secretsFile(made.target()));
                 var client = cluster.client(timeout.orElse(LOOK_LIMIT))) {
-            explain(
-                    made.target(),
-                    AdminClient.read(
-                            client.send(AdminClient.emptyPost(BackupRoutes.PLAN)),
-                            BackupRoutes.Preview.class));
+            var plan = AdminClient.emptyPost(BackupRoutes.PLAN);
+            explain(made.target(), client.send(plan, BackupRoutes.Preview.class));
             if (!BackupText.ends(spec.commandLine().getOut(), dryRun)) {
                 try (var response = client.open(AdminClient.emptyPost(BackupRoutes.DOWNLOAD))) {
                     print(made.target(), BackupTransfer.receive(response, made, secrets), result);

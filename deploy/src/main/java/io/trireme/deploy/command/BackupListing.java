@@ -1,5 +1,6 @@
 package io.trireme.deploy.command;
 
+import io.trireme.client.ApiCall;
 import io.trireme.deploy.archive.ArchiveSource;
 import io.trireme.deploy.backups.BackupInventory;
 import io.trireme.deploy.backups.BackupRoutes;
@@ -38,14 +39,8 @@ record BackupListing(SortedMap<String, BackupInventory> servers, List<String> wa
         }
         if (cluster.findLocal().isEmpty()) {
             try (var client = cluster.client(timeout)) {
-                var responses =
-                        ServerResponses.collect(
-                                        client,
-                                        server ->
-                                                server.get(
-                                                        BackupRoutes.BACKUPS,
-                                                        BackupInventory.class))
-                                .requireAny();
+                var call = ApiCall.get(BackupRoutes.BACKUPS);
+                var responses = ServerResponses.collect(client, call, BackupInventory.class);
                 servers.putAll(responses.results());
                 warnings.addAll(responses.failures());
             } catch (IOException | ConfigException e) {

@@ -25,13 +25,11 @@ record BackupStatus(
         record Own(Optional<BackupRoutes.Schedule> schedule, ArchiveStatus archive) {}
         var responses =
                 ServerResponses.collect(
-                                client,
-                                server ->
-                                        new Own(
-                                                findSchedule(server),
-                                                server.get(
-                                                        ArchiveRoutes.STATUS, ArchiveStatus.class)))
-                        .requireAny();
+                        client,
+                        server ->
+                                new Own(
+                                        findSchedule(server),
+                                        server.get(ArchiveRoutes.STATUS, ArchiveStatus.class)));
         var schedules = new TreeMap<String, BackupRoutes.Schedule>();
         var archives = new TreeMap<String, ArchiveStatus>();
         var warnings = new ArrayList<>(responses.failures());

@@ -137,13 +137,7 @@ public final class CertificatesCommand implements Runnable {
     /** Merges the reports of all servers. A server that fails becomes a warning. */
     private CertificateReport callServers(ApiCall call) throws IOException, InterruptedException {
         try (var client = cluster.client()) {
-            var responses =
-                    ServerResponses.collect(
-                                    client,
-                                    server ->
-                                            AdminClient.read(
-                                                    server.send(call), CertificateReport.class))
-                            .requireAny();
+            var responses = ServerResponses.collect(client, call, CertificateReport.class);
             var rows = new ArrayList<Row>();
             var warnings = new ArrayList<>(responses.failures());
             responses

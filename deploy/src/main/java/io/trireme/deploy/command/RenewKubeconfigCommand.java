@@ -133,7 +133,7 @@ final class RenewKubeconfigCommand implements Callable<Integer> {
             KubeconfigContext context, ObjectNode user, ClusterTrust trust) {
         String name = context.name();
         ObjectNode cluster = (ObjectNode) context.cluster().deepCopy();
-        cluster.remove("insecure-skip-tls-verify");
+
         embed(
                 cluster,
                 "certificate-authority",

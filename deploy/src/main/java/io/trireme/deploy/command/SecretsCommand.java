@@ -22,8 +22,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-import tools.jackson.databind.json.JsonMapper;
-
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -122,9 +120,8 @@ public final class SecretsCommand implements Runnable {
             }
             String keyId = addsKey ? distributeKey(reader, servers) : "";
             long generation =
-                    reader.call(
+                    reader.post(
                                     responding(servers).getFirst(),
-                                    "POST",
                                     SecretsRoutes.ROTATE + unarchived.query(),
                                     keyId)
                             .required("generation")
@@ -169,7 +166,7 @@ public final class SecretsCommand implements Runnable {
         int exitCode = operation.run(cluster, RecoveryKeyRotation.KIND, unarchived.parameters());
         // Also after a failure, because the operator needs a key that is in use anywhere.
         if (!RecoveryKeys.findCurrent(pkiDir).equals(old)) {
-            SecretsText.printRecoveryKeys(spec.commandLine().getOut(), pkiDir, cluster::hint);
+            SecretsText.printRecoveryKeys(operation.display().results(), pkiDir, cluster::hint);
         }
         return exitCode;
     }
@@ -188,16 +185,8 @@ public final class SecretsCommand implements Runnable {
             throws IOException, InterruptedException {
         try (var made = NewFile.begin(file);
                 var client = cluster.client()) {
-            var responses =
-                    ServerResponses.collect(
-                                    client,
-                                    server ->
-                                            AdminClient.read(
-                                                    server.send(
-                                                            AdminClient.emptyPost(
-                                                                    BackupRoutes.RECOVERY_KEY)),
-                                                    BackupRoutes.KeyFile.class))
-                            .requireAny();
+            var call = AdminClient.emptyPost(BackupRoutes.RECOVERY_KEY);
+            var responses = ServerResponses.collect(client, call, BackupRoutes.KeyFile.class);
             var keys = responses.results().values().stream().distinct().toList();
             if (keys.size() > 1) {
                 throw new RejectedException(
@@ -230,7 +219,7 @@ public final class SecretsCommand implements Runnable {
             throws IOException, InterruptedException {
         var key = EncryptionKey.generate();
         for (ServerStatus server : servers) {
-            var _ = reader.call(server, "POST", SecretsRoutes.KEYS, key.base64());
+            var _ = reader.post(server, SecretsRoutes.KEYS, key.base64());
         }
         progress(
                 "Added the key %s to %s on every server. Keep a copy of that file: new backups need it."
@@ -258,9 +247,7 @@ public final class SecretsCommand implements Runnable {
         if (server.versions().filter(versions -> versions.server() == 1).isPresent()) {
             throw new IOException(SecretsStatus.VERSION_TOO_LOW);
         }
-        return JsonMapper.shared()
-                .treeToValue(
-                        reader.call(server, "GET", SecretsRoutes.STATUS, ""), SecretsStatus.class);
+        return reader.get(server, SecretsRoutes.STATUS, SecretsStatus.class);
     }
 
     /** The servers that responded, the ready ones first. */

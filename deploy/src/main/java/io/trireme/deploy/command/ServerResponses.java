@@ -1,5 +1,6 @@
 package io.trireme.deploy.command;
 
+import io.trireme.client.ApiCall;
 import io.trireme.deploy.admin.AdminClient;
 
 import java.io.IOException;
@@ -19,7 +20,12 @@ record ServerResponses<T>(SortedMap<String, T> results, List<String> failures) {
         T on(AdminClient server) throws IOException, InterruptedException;
     }
 
-    /** Calls the servers in turn. A failure does not keep the others from being called. */
+    static <T> ServerResponses<T> collect(AdminClient client, ApiCall call, Class<T> type)
+            throws IOException, InterruptedException {
+        return collect(client, server -> server.send(call, type));
+    }
+
+    /** Calls the servers in turn, and fails only if all of them fail. */
     static <T> ServerResponses<T> collect(AdminClient client, Call<T> call)
             throws IOException, InterruptedException {
         var results = new TreeMap<String, T>();
@@ -31,13 +37,10 @@ record ServerResponses<T>(SortedMap<String, T> results, List<String> failures) {
                 failures.add(server.name() + ": " + e.getMessage());
             }
         }
-        return new ServerResponses<>(results, failures);
-    }
 
-    ServerResponses<T> requireAny() throws IOException {
         if (results.isEmpty()) {
             throw new IOException(String.join("; ", failures));
         }
-        return this;
+        return new ServerResponses<>(results, failures);
     }
 }

@@ -141,7 +141,7 @@ public final class TokenCommand {
                                         server ? "server" : "worker",
                                         node.map(name -> " that may take over the node " + name)
                                                 .orElse(""),
-                                        Lifetime.parse(spec, ttl).isPresent()
+                                        request.lifetime().isPresent()
                                                 ? "expires in " + ttl
                                                 : "does not expire"));
             }

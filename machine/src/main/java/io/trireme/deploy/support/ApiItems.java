@@ -3,9 +3,7 @@ package io.trireme.deploy.support;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.client.ApiCall;
-import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiResponse;
-import io.trireme.client.json.StatusReader;
 import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.admin.AdminClient.Connector;
 import io.trireme.deploy.admin.Endpoint;
@@ -156,12 +154,9 @@ public final class ApiItems {
 
     private static String body(Connector api, ApiCall call)
             throws IOException, InterruptedException {
-        ApiResponse response = call(api, call);
-        if (!response.success()) {
-            throw new ApiClientException(
-                    StatusReader.read(response.status(), response.headers(), response.body()));
+        try (var client = new AdminClient(api.find(), BundleItem.TIMEOUT)) {
+            return new String(client.api().send(call), UTF_8);
         }
-        return new String(response.body(), UTF_8);
     }
 
     private static ApiResponse call(Connector api, ApiCall call)

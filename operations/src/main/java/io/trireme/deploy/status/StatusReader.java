@@ -145,7 +145,8 @@ public final class StatusReader implements AutoCloseable {
         }
         Availability availability;
         try {
-            availability = Availability.of(call(source.get(), "GET", ClusterRoutes.CLUSTER, ""));
+            availability =
+                    Availability.of(get(source.get(), ClusterRoutes.CLUSTER, JsonNode.class));
         } catch (IOException | JacksonException e) {
             availability =
                     Availability.unknown(List.of("the HA level is unknown: " + e.getMessage()));
@@ -179,7 +180,7 @@ public final class StatusReader implements AutoCloseable {
     public SortedMap<String, Boolean> voters(ServerStatus server)
             throws IOException, InterruptedException {
         var voters = new TreeMap<String, Boolean>();
-        for (JsonNode member : call(server, "GET", ClusterRoutes.MEMBERS, "").path("members")) {
+        for (JsonNode member : get(server, ClusterRoutes.MEMBERS, JsonNode.class).path("members")) {
             voters.put(
                     member.path("name").asString(""),
                     !member.path("role").asString("").equals("learner"));
@@ -208,12 +209,25 @@ public final class StatusReader implements AutoCloseable {
         }
     }
 
-    /** Sends a request to one server, whose name an error begins with. */
-    public JsonNode call(ServerStatus server, String method, String path, String body)
+    /** Reads from one server, whose name an error begins with. */
+    public <T> T get(ServerStatus server, String path, Class<T> type)
+            throws IOException, InterruptedException {
+        return call(server, ApiCall.get(path), type);
+    }
+
+    /** Posts plain text to one server, whose name an error begins with. */
+    public JsonNode post(ServerStatus server, String path, String body)
+            throws IOException, InterruptedException {
+        return call(
+                server,
+                new ApiCall("POST", path, new TreeMap<>(), body.getBytes(UTF_8)),
+                JsonNode.class);
+    }
+
+    private <T> T call(ServerStatus server, ApiCall call, Class<T> type)
             throws IOException, InterruptedException {
         try {
-            var call = new ApiCall(method, path, new TreeMap<>(), body.getBytes(UTF_8));
-            return AdminClient.read(client.on(server.name()).send(call), JsonNode.class);
+            return client.on(server.name()).send(call, type);
         } catch (IOException e) {
             throw new IOException(server.name() + ": " + explain(e), e);
         }

@@ -1,13 +1,14 @@
 package io.trireme.deploy.upgrade;
 
+import io.trireme.client.ApiCall;
 import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.config.ConfigException;
-
-import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Calls {@link UpgradeRoutes} with a client, which it closes. For one thread. */
 public final class UpgradeClient implements AutoCloseable {
@@ -22,20 +23,17 @@ public final class UpgradeClient implements AutoCloseable {
     }
 
     public void upload(Path file, PackageInfo info) throws IOException, InterruptedException {
+        var headers = new TreeMap<>(Map.of("content-type", "application/octet-stream"));
         try (var in = Files.newInputStream(file)) {
             for (long offset = 0; offset < info.bytes(); offset += PackageCache.CHUNK_BYTES) {
                 String target =
                         "%s?sha256=%s&size=%d&offset=%d"
                                 .formatted(
                                         UpgradeRoutes.UPLOAD, info.sha256(), info.bytes(), offset);
-                byte[] response =
-                        json.postBytes(
-                                target,
-                                "application/octet-stream",
-                                in.readNBytes(PackageCache.CHUNK_BYTES));
-                if (JsonMapper.shared()
-                        .readValue(response, UpgradeRoutes.Uploaded.class)
-                        .complete()) {
+                var call =
+                        new ApiCall(
+                                "POST", target, headers, in.readNBytes(PackageCache.CHUNK_BYTES));
+                if (json.send(call, UpgradeRoutes.Uploaded.class).complete()) {
                     return;
                 }
             }
@@ -45,10 +43,8 @@ public final class UpgradeClient implements AutoCloseable {
 
     /** Returns the next part of a package. */
     public byte[] download(String sha256, long offset) throws IOException, InterruptedException {
-        return json.postBytes(
-                UpgradeRoutes.DOWNLOAD,
-                "application/json",
-                JsonMapper.shared().writeValueAsBytes(new UpgradeRoutes.Download(sha256, offset)));
+        var part = new UpgradeRoutes.Download(sha256, offset);
+        return json.send(AdminClient.jsonPost(UpgradeRoutes.DOWNLOAD, part)).body();
     }
 
     /**

@@ -98,20 +98,12 @@ public final class AdminClient implements ApiTransport {
     }
 
     public <T> T get(String target, Class<T> type) throws IOException, InterruptedException {
-        return read(send(ApiCall.get(target)), type);
+        return send(ApiCall.get(target), type);
     }
 
     public <T> T post(String target, Object body, Class<T> type)
             throws IOException, InterruptedException {
-        return read(send(jsonPost(target, body)), type);
-    }
-
-    /** Posts a body that need not be JSON, and returns the response's body as it is. */
-    public byte[] postBytes(String target, String contentType, byte[] body)
-            throws IOException, InterruptedException {
-        return send(new ApiCall(
-                        "POST", target, new TreeMap<>(Map.of("content-type", contentType)), body))
-                .body();
+        return send(jsonPost(target, body), type);
     }
 
     public static ApiCall emptyPost(String target) {
@@ -125,13 +117,17 @@ public final class AdminClient implements ApiTransport {
         return new ApiCall("POST", target, headers, JsonMapper.shared().writeValueAsBytes(body));
     }
 
-    public static <T> T read(ApiResponse response, Class<T> type) throws IOException {
+    static <T> T read(ApiResponse response, Class<T> type) throws IOException {
         try {
             return JsonMapper.shared().readValue(response.body(), type);
         } catch (JacksonException e) {
             throw new IOException(
                     "the server's response cannot be read: " + e.getOriginalMessage(), e);
         }
+    }
+
+    public <T> T send(ApiCall call, Class<T> type) throws IOException, InterruptedException {
+        return read(send(call), type);
     }
 
     /**
