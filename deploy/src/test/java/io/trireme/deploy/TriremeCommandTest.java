@@ -240,4 +240,25 @@ final class TriremeCommandTest {
         assertTrue(command.out.toString().contains("  start server-3\n"), command.out::toString);
         assertFalse(Files.exists(folder.resolve("c")));
     }
+
+    @Test
+    void dryRunOfUpRejectsTheJoinOfARunningServer() throws IOException {
+        var cluster = LocalCluster.forThisProcess(folder, 1);
+        cluster.processes().register("server-1", ProcessHandle.current());
+
+        command.assertSaid(
+                EXIT_CONFIG,
+                "server-1 is running",
+                "up",
+                "--join=server-1",
+                "--dry-run",
+                "--dir=" + folder);
+    }
+
+    @Test
+    void groupWithoutASubcommandShowsItsHelp() {
+        assertEquals(0, command.run("backup"));
+        assertTrue(
+                command.out.toString().startsWith("Usage: trireme backup"), command.out::toString);
+    }
 }

@@ -11,10 +11,8 @@ import io.trireme.deploy.status.StatusTable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -30,17 +28,11 @@ import java.util.TreeMap;
         name = "addon",
         description = "Keeps manifests applied to the cluster, and enables the built-in ingress.",
         mixinStandardHelpOptions = true)
-public final class AddonCommand implements Runnable {
+public final class AddonCommand extends CommandGroup {
     private static final String DELETE_DATA =
             "also delete CRDs, namespaces, claims and volumes, with all that they hold";
 
-    @Spec private CommandSpec spec;
     @Mixin private ClusterTarget cluster;
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(spec.commandLine().getOut());
-    }
 
     @Command(
             name = "add",
@@ -91,7 +83,7 @@ public final class AddonCommand implements Runnable {
             description = "Prints each add-on's health, and its errors with file and line.",
             mixinStandardHelpOptions = true)
     void list(@Mixin ReportFormat output) throws IOException, InterruptedException {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         try (var client = cluster.client()) {
             var listing =
                     Retry.call(() -> client.get(AddonRoutes.ADDONS, AddonRoutes.Listing.class));

@@ -2,9 +2,7 @@ package io.trireme.deploy.command;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.time.InstantSource;
@@ -16,14 +14,8 @@ import java.util.List;
         hidden = true,
         description = "Deprecated: use `trireme backup`.",
         mixinStandardHelpOptions = true)
-public final class ArchiveCommand implements Runnable {
-    @Spec private CommandSpec spec;
+public final class ArchiveCommand extends CommandGroup {
     @Mixin private ClusterTarget cluster;
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(spec.commandLine().getOut());
-    }
 
     @Command(
             name = "status",
@@ -34,7 +26,7 @@ public final class ArchiveCommand implements Runnable {
         try (var reader = cluster.statusReader(timeout.orElse(ArchiveReport.TIMEOUT))) {
             var report = ArchiveReport.read(reader);
             List<String> warnings = report.warnings(InstantSource.system().instant());
-            output.print(spec.commandLine().getOut(), report, report.text(warnings));
+            output.print(out(), report, report.text(warnings));
             return warnings.isEmpty() ? 0 : 1;
         }
     }
@@ -52,7 +44,7 @@ public final class ArchiveCommand implements Runnable {
             @Mixin ReportFormat output)
             throws IOException {
         var listing = ArchiveListing.read(url);
-        output.print(spec.commandLine().getOut(), listing, listing.text());
+        output.print(out(), listing, listing.text());
         return 0;
     }
 

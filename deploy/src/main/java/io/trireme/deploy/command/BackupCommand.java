@@ -12,11 +12,9 @@ import io.trireme.deploy.pki.RecoveryKeys;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -31,13 +29,7 @@ import java.util.Optional;
         description = "Creates, lists, verifies and restores backups and the archive of changes.",
         subcommands = {BackupCreateCommand.class, BackupRestoreCommand.class},
         mixinStandardHelpOptions = true)
-public final class BackupCommand implements Runnable {
-    @Spec private CommandSpec spec;
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(spec.commandLine().getOut());
-    }
+public final class BackupCommand extends CommandGroup {
 
     @Command(
             name = "list",
@@ -59,13 +51,13 @@ public final class BackupCommand implements Runnable {
             throws IOException, InterruptedException {
         if (url.isEmpty()) {
             var listing = BackupListing.read(cluster, timeout.orElse(AdminClient.TIMEOUT));
-            output.print(spec.commandLine().getOut(), listing, listing.text());
+            output.print(out(), listing, listing.text());
         } else if (cluster.isNamed()) {
             throw new ParameterException(
                     spec.subcommands().get("list"), "name either an archive's URL or a cluster");
         } else {
             var listing = ArchiveListing.read(url.get());
-            output.print(spec.commandLine().getOut(), listing, listing.text());
+            output.print(out(), listing, listing.text());
         }
         return 0;
     }
@@ -82,7 +74,7 @@ public final class BackupCommand implements Runnable {
             throws IOException, InterruptedException {
         try (var client = cluster.client(timeout.orElse(AdminClient.TIMEOUT))) {
             var status = BackupStatus.read(client, InstantSource.system());
-            output.print(spec.commandLine().getOut(), status, status.text());
+            output.print(out(), status, status.text());
             return status.warnings().isEmpty() ? 0 : 1;
         }
     }
@@ -145,9 +137,9 @@ public final class BackupCommand implements Runnable {
                             .verify(source, clusterId);
         }
         if (output.isJson()) {
-            output.print(spec.commandLine().getOut(), report);
+            output.print(out(), report);
         } else {
-            report.print(spec.commandLine().getOut());
+            report.print(out());
         }
         if (!report.restorable()) {
             err.println("trireme: " + report.problem());

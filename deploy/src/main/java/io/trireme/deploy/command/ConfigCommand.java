@@ -11,13 +11,10 @@ import io.trireme.deploy.status.StatusTable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -28,14 +25,8 @@ import java.util.function.Predicate;
         name = "config",
         description = "Shows and changes the settings of all servers.",
         mixinStandardHelpOptions = true)
-public final class ConfigCommand implements Runnable {
-    @Spec private CommandSpec spec;
+public final class ConfigCommand extends CommandGroup {
     @Mixin private ClusterTarget cluster;
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(out());
-    }
 
     @Command(
             name = "get",
@@ -177,9 +168,5 @@ public final class ConfigCommand implements Runnable {
                 ofKey.size() == 1 && document.silent().isEmpty()
                         ? "all"
                         : String.join(",", row.servers()));
-    }
-
-    private PrintWriter out() {
-        return spec.commandLine().getOut();
     }
 }

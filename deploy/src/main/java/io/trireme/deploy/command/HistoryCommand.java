@@ -17,7 +17,6 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
@@ -128,12 +127,6 @@ public final class HistoryCommand implements Callable<Integer> {
     }
 
     private void print(Object document, String text) {
-        PrintWriter out = spec.commandLine().getOut();
-        if (output.isJson()) {
-            output.print(out, document);
-        } else {
-            out.print(text);
-            out.flush();
-        }
+        output.print(spec.commandLine().getOut(), document, text);
     }
 }

@@ -7,10 +7,8 @@ import io.trireme.deploy.localnodes.ContainerdCluster;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,16 +19,10 @@ import java.util.List;
         name = "image",
         description = "Manages the images of a local cluster's real nodes.",
         mixinStandardHelpOptions = true)
-public final class ImageCommand implements Runnable {
-    @Spec private CommandSpec spec;
+public final class ImageCommand extends CommandGroup {
     @Mixin private ClusterOptions options;
 
     private record Report(String file, List<String> nodes) {}
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(spec.commandLine().getOut());
-    }
 
     @Command(
             name = "import",

@@ -60,7 +60,7 @@ public final class ImportCommand implements Callable<Integer> {
             description = "a key of server.yaml, in place of the detected value")
     private Map<String, String> settings = Map.of();
 
-    @Mixin private ReportFormat format;
+    @Mixin private ProgressDisplay display;
 
     @Override
     public Integer call() throws IOException {
@@ -72,13 +72,11 @@ public final class ImportCommand implements Callable<Integer> {
         Path parent =
                 target.map(Path::getParent).orElse(Path.of(System.getProperty("java.io.tmpdir")));
         try (var work = new Import(parent, InstantSource.system().instant())) {
-            Import.Converted converted = options.read(work, source, settings, this::say);
-            if (format.isJson()) {
-                format.print(spec.commandLine().getOut(), converted.report());
-            }
+            Import.Converted converted = options.read(work, source, settings, display::result);
+            display.report(converted.report());
             options.requireComplete(converted);
             if (dryRun) {
-                say("Nothing was created (--dry-run).");
+                display.result("Nothing was created (--dry-run).");
             } else {
                 converted.writeTo(target.orElseThrow());
                 sayNextSteps(target.orElseThrow());
@@ -101,7 +99,7 @@ public final class ImportCommand implements Callable<Integer> {
                 ShellText.quoted(target.resolve(Import.BACKUP).toString())
                         + " --recovery-key "
                         + ShellText.quoted(RecoveryKey.file(target).toString());
-        say(
+        display.result(
                 """
 
                 Wrote %s. Keep it secret: it gives control of the cluster.
@@ -110,11 +108,5 @@ public final class ImportCommand implements Callable<Integer> {
                 To look at it in a local cluster:
                   trireme backup restore %2$s --nodes 0"""
                         .formatted(target, files));
-    }
-
-    private void say(String line) {
-        var out = format.isJson() ? spec.commandLine().getErr() : spec.commandLine().getOut();
-        out.println(line);
-        out.flush();
     }
 }

@@ -10,12 +10,9 @@ import io.trireme.deploy.operations.OperationsClient;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,14 +24,8 @@ import java.util.Optional;
                 "Shows, pauses, resumes or aborts an upgrade, a restart, a change of settings or a CA rotation.",
         subcommands = RunTasksCommand.class,
         mixinStandardHelpOptions = true)
-public final class OperationCommand implements Runnable {
-    @Spec private CommandSpec spec;
+public final class OperationCommand extends CommandGroup {
     @Mixin private ClusterTarget cluster;
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(out());
-    }
 
     @Command(
             name = "status",
@@ -165,12 +156,14 @@ public final class OperationCommand implements Runnable {
             throw new ConfigException(
                     "this command changes this machine, and a local cluster does not need it");
         }
+        var services = new InstalledServices(MachineFiles.SYSTEM);
         if (dryRun) {
+            services.requireRunnerPossible();
             return display.dryRun(
                     "this machine",
                     List.of("install and enable the systemd units trireme-operation.*"));
         }
-        new InstalledServices(MachineFiles.SYSTEM).enableRunner();
+        services.enableRunner();
         display.result("Operations can now restart this machine's server and agent.");
         display.report(Map.of("enabled", true));
         return 0;
@@ -193,9 +186,5 @@ public final class OperationCommand implements Runnable {
             throws IOException, InterruptedException {
         var plan = Retry.call(client::lastPlan);
         return watch.follow(cluster, client, plan, status.id(), status.progress().index());
-    }
-
-    private PrintWriter out() {
-        return spec.commandLine().getOut();
     }
 }

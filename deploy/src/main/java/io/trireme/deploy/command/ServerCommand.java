@@ -1,6 +1,7 @@
 package io.trireme.deploy.command;
 
 import io.trireme.apiserver.http.ServerStartException;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigSource;
@@ -221,7 +222,7 @@ public final class ServerCommand implements Callable<Integer> {
         return switch (failure) {
             case MemberStartException _, EtcdStartException _, ServerStartException _ -> 1;
             case ComponentStoppedException _ -> 1;
-            case ConfigException _, StoreMissingException _ -> EXIT_CONFIG;
+            case ConfigException _, RejectedException _, StoreMissingException _ -> EXIT_CONFIG;
             case DiskFullException _ -> EXIT_DISK_FULL;
             default -> EXIT_FAULT;
         };

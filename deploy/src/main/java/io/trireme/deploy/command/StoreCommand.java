@@ -1,8 +1,6 @@
 package io.trireme.deploy.command;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** The commands that are about the store; alone it says which there are. */
 @Command(
@@ -18,13 +16,7 @@ import picocli.CommandLine.Spec;
             StoreCommand.RestoreAlias.class
         },
         mixinStandardHelpOptions = true)
-public final class StoreCommand implements Runnable {
-    @Spec private CommandSpec spec;
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(spec.commandLine().getOut());
-    }
+public final class StoreCommand extends CommandGroup {
 
     @Command(
             name = "backup",

@@ -1,6 +1,5 @@
 package io.trireme.deploy.command;
 
-import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.cluster.ClusterReadiness;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.cluster.LocalCluster.Shape;
@@ -14,7 +13,6 @@ import io.trireme.deploy.config.ShellText;
 import io.trireme.deploy.localnodes.ContainerdCluster;
 import io.trireme.deploy.localnodes.Prerequisites;
 import io.trireme.deploy.status.Diagnosis;
-import io.trireme.deploy.status.StatusReader;
 import io.trireme.deploy.status.StatusTable;
 
 import picocli.CommandLine.Command;
@@ -33,8 +31,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.random.RandomGenerator;
-
-import javax.net.ssl.SSLContext;
 
 /** Starts the local cluster, or what of it does not run, and waits until it serves. */
 @Command(
@@ -163,11 +159,10 @@ public final class UpCommand implements Callable<Integer> {
 
     private List<String> plan() throws IOException {
         if (joining.isPresent()) {
-            var _ = options.local().configuration(joining.get());
+            var _ = options.local().processes().joiningCommand(joining.get());
             return List.of("start " + joining.get() + ", which then waits to be added");
         }
-        var place = options.place();
-        place.refuseForeignKubeconfig();
+        var place = checkedPlace();
         var shape = new Shape(servers, nodes, port, runtime, uplink);
         var cluster = LocalCluster.plan(place, shape, RandomGenerator.getDefault());
         var steps = new ArrayList<String>();
@@ -188,14 +183,14 @@ public final class UpCommand implements Callable<Integer> {
         long startNanos = System.nanoTime();
         var clock = InstantSource.system();
         var cluster = start(clock);
-        var tls = tls(cluster);
+
         Diagnosis diagnosis;
-        try (var reader = LocalStatus.reader(cluster, tls, StatusReader.TIMEOUT)) {
+        try (var reader = LocalStatus.reader(cluster)) {
             var readiness = new ClusterReadiness(cluster, reader, limit, display::step);
             if (cluster.layout().hasRealNodes()) {
                 readiness.awaitControlPlane();
                 try (var _ = LocalCluster.lock(cluster.folder())) {
-                    containerd(cluster).startAgents(tls, clock);
+                    containerd(cluster).startAgents(clock);
                 }
             }
             readiness.await();
@@ -223,8 +218,8 @@ public final class UpCommand implements Callable<Integer> {
                         server, "started, pid " + cluster.processes().startJoining(server).pid());
             }
         }
-        var tls = tls(cluster);
-        try (var reader = LocalStatus.reader(cluster, tls, StatusReader.TIMEOUT)) {
+
+        try (var reader = LocalStatus.reader(cluster)) {
             new ClusterReadiness(cluster, reader, limit, display::step).awaitAnswer(server);
         }
         out.println(
@@ -232,21 +227,21 @@ public final class UpCommand implements Callable<Integer> {
                         + CommandHint.of("store member add " + server, cluster.folder()));
     }
 
-    private static SSLContext tls(LocalCluster cluster) {
-        var admin = cluster.admin();
-        return TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
-    }
-
     private ContainerdCluster containerd(LocalCluster cluster) {
         return new ContainerdCluster(cluster, display::step);
     }
 
-    private LocalCluster start(InstantSource clock) throws IOException, InterruptedException {
+    private LocalCluster.Place checkedPlace() throws IOException {
         var place = options.place();
         if (runtime.equals(Optional.of(NodeRuntime.containerd))) {
             Prerequisites.require(uplink.orElse(false));
         }
         place.refuseForeignKubeconfig();
+        return place;
+    }
+
+    private LocalCluster start(InstantSource clock) throws IOException, InterruptedException {
+        var place = checkedPlace();
         try (var _ = LocalCluster.lock(place.folder())) {
             var cluster =
                     LocalCluster.openOrCreate(

@@ -11,15 +11,10 @@ import io.trireme.deploy.upgrade.Build;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
-
-import tools.jackson.databind.node.JsonNodeFactory;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -35,16 +30,10 @@ import java.util.SortedMap;
         },
         subcommands = UpgradeApplyCommand.class,
         mixinStandardHelpOptions = true)
-public final class UpgradeCommand implements Runnable {
+public final class UpgradeCommand extends CommandGroup {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    @Spec private CommandSpec spec;
     @Mixin private ClusterTarget cluster;
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(out());
-    }
 
     ClusterTarget cluster() {
         return cluster;
@@ -85,11 +74,8 @@ public final class UpgradeCommand implements Runnable {
             check = check(server, reader);
         }
         if (output.isJson()) {
-            var root = JsonNodeFactory.instance.objectNode();
-            root.put("server", server).put("safe", check.safe());
-            check.problems().forEach(root.putArray("problems")::add);
-            check.notes().forEach(root.putArray("notes")::add);
-            out().println(root.toPrettyString());
+            record Report(String server, boolean safe, List<String> problems, List<String> notes) {}
+            output.print(out(), new Report(server, check.safe(), check.problems(), check.notes()));
         } else {
             out().println(
                             (check.safe() ? "It is safe to stop %s." : "Do not stop %s now:")
@@ -166,9 +152,5 @@ public final class UpgradeCommand implements Runnable {
         }
         return status.raftLeader()
                 .orElseThrow(() -> new IOException("no Raft leader responded; see trireme status"));
-    }
-
-    private PrintWriter out() {
-        return spec.commandLine().getOut();
     }
 }

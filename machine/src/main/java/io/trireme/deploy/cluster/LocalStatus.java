@@ -9,7 +9,6 @@ import io.trireme.deploy.status.LocalNodeStatus;
 import io.trireme.deploy.status.StatusReader;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,8 +19,9 @@ import javax.net.ssl.SSLContext;
 public final class LocalStatus {
     private LocalStatus() {}
 
-    public static StatusReader reader(LocalCluster cluster, SSLContext admin, Duration timeout) {
-        return StatusReader.of(() -> servers(cluster, admin), timeout);
+    public static StatusReader reader(LocalCluster cluster) {
+        SSLContext admin = Endpoint.adminTls(cluster.pkiFolder());
+        return StatusReader.of(() -> servers(cluster, admin), StatusReader.TIMEOUT);
     }
 
     public static List<Server> servers(LocalCluster cluster, SSLContext admin) throws IOException {

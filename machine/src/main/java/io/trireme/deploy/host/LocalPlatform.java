@@ -1,6 +1,5 @@
 package io.trireme.deploy.host;
 
-import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.cluster.ClusterProcesses;
 import io.trireme.deploy.cluster.LocalCluster;
@@ -16,8 +15,6 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-
-import javax.net.ssl.SSLContext;
 
 /** A server or a real node of a local cluster. Both use the administrator's credentials. */
 record LocalPlatform(LocalCluster cluster, String name) implements Platform {
@@ -59,18 +56,13 @@ record LocalPlatform(LocalCluster cluster, String name) implements Platform {
     @Override
     public Endpoint find() throws IOException, InterruptedException {
         try (var status = openStatus()) {
-            return Endpoint.of(status.readApis(), adminTls());
+            return Endpoint.of(status.readApis(), Endpoint.adminTls(cluster.pkiFolder()));
         }
     }
 
     @Override
     public StatusReader openStatus() {
-        return LocalStatus.reader(cluster, adminTls(), StatusReader.TIMEOUT);
-    }
-
-    private SSLContext adminTls() {
-        var admin = cluster.admin();
-        return TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
+        return LocalStatus.reader(cluster);
     }
 
     @Override
@@ -83,7 +75,7 @@ record LocalPlatform(LocalCluster cluster, String name) implements Platform {
             } else if (service == Service.SERVER) {
                 realNodes(cluster).startServer(name);
             } else {
-                realNodes(cluster).startAgent(name, adminTls(), InstantSource.system());
+                realNodes(cluster).startAgent(name, InstantSource.system());
             }
         }
     }
@@ -128,7 +120,7 @@ record LocalPlatform(LocalCluster cluster, String name) implements Platform {
     @Override
     public void reboot() throws IOException, InterruptedException {
         try (var _ = LocalCluster.lock(cluster.folder())) {
-            realNodes(cluster).reboot(name, adminTls(), InstantSource.system());
+            realNodes(cluster).reboot(name, InstantSource.system());
         }
     }
 }

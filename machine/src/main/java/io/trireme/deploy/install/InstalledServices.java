@@ -47,6 +47,12 @@ public record InstalledServices(MachineFiles files) {
 
     /** Installs and enables the units that start the runner of tasks. */
     public void enableRunner() throws IOException, InterruptedException {
+        requireRunnerPossible();
+        systemd().enableRunner();
+    }
+
+    /** The checks of {@link #enableRunner}. */
+    public void requireRunnerPossible() {
         if (!files.hasSystemd()) {
             throw new RejectedException(
                     "this machine has no systemd; there, only `trireme init` and `trireme join` set up a machine that operations can restart");
@@ -59,6 +65,5 @@ public record InstalledServices(MachineFiles files) {
         if (new UnixSystem().getUid() != 0) {
             throw new RejectedException("this command needs root; run it with sudo");
         }
-        systemd().enableRunner();
     }
 }

@@ -10,6 +10,7 @@ import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
+import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.cluster.AddressPlan;
 import io.trireme.deploy.cluster.ClusterProcesses;
@@ -19,7 +20,6 @@ import io.trireme.deploy.join.ClusterTokens;
 import io.trireme.deploy.localnodes.ProcessStarter.Placement;
 
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -31,8 +31,6 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-
-import javax.net.ssl.SSLContext;
 
 /** A local cluster with real nodes. Callers hold the cluster's lock. */
 public final class ContainerdCluster {
@@ -132,8 +130,7 @@ public final class ContainerdCluster {
     /**
      * Starts the agents that do not run, each with a new bootstrap token. The API must be ready.
      */
-    public void startAgents(SSLContext adminTls, InstantSource clock)
-            throws IOException, InterruptedException {
+    public void startAgents(InstantSource clock) throws IOException, InterruptedException {
         var stopped = new ArrayList<LocalNode>();
         for (LocalNode node : nodes()) {
             if (starter.findAndReport(ClusterProcesses.agentOf(node.name())).isEmpty()) {
@@ -143,18 +140,17 @@ public final class ContainerdCluster {
         if (!stopped.isEmpty()) {
             String caHash = ClusterTokens.caHash(cluster.admin().ca()).toString();
             for (LocalNode node : stopped) {
-                node.startAgent(createToken(node, adminTls, clock), caHash);
+                node.startAgent(createToken(node, clock), caHash);
             }
         }
     }
 
     /** After a restore the Node exists, and its agent has no certificate. */
-    private String createToken(LocalNode node, SSLContext adminTls, InstantSource clock)
+    private String createToken(LocalNode node, InstantSource clock)
             throws IOException, InterruptedException {
         var servers =
-                cluster.layout().servers().stream()
-                        .map(server -> URI.create("https://" + server.api()))
-                        .toList();
+                cluster.layout().servers().stream().map(server -> server.api().url()).toList();
+        var adminTls = Endpoint.adminTls(cluster.pkiFolder());
         try (var transport = new HttpTransport(HttpTransportConfig.of(servers, adminTls))) {
             var expiration = Optional.of(clock.instant().plus(TOKEN_LIFETIME));
             return new ClusterTokens(new ApiClient(transport), cluster.admin().ca().getParent())
@@ -181,21 +177,20 @@ public final class ContainerdCluster {
     }
 
     /** Starts an agent that does not run. It needs the API only if its node has just booted. */
-    public void startAgent(String name, SSLContext adminTls, InstantSource clock)
+    public void startAgent(String name, InstantSource clock)
             throws IOException, InterruptedException {
         LocalNode node = node(name);
         Optional<String> last = node.findToken();
         node.startAgent(
-                last.isPresent() ? last.get() : createToken(node, adminTls, clock),
+                last.isPresent() ? last.get() : createToken(node, clock),
                 ClusterTokens.caHash(cluster.admin().ca()).toString());
     }
 
     /** Ends all processes and namespaces of one node, and boots it again. */
-    public void reboot(String name, SSLContext adminTls, InstantSource clock)
-            throws IOException, InterruptedException {
+    public void reboot(String name, InstantSource clock) throws IOException, InterruptedException {
         LocalNode node = node(name);
         var network = new ClusterNetwork(requireNetwork(), new AddressPlan(cluster.layout()));
-        String token = createToken(node, adminTls, clock);
+        String token = createToken(node, clock);
         processes.stop(List.of(ClusterProcesses.agentOf(name)), _ -> {});
         node.powerOff();
         processes.stop(ClusterProcesses.namesOf(name), _ -> {});
