@@ -121,7 +121,10 @@ final class RemoteAdministrationIT {
 
     @Test
     void rotationAndPurgeReachEveryServer() {
-        JsonNode before = run(admin, "secrets rotate --new-key --dry-run");
+        await().atMost(LIMIT).untilAsserted(() -> run(admin, "secrets status"));
+        JsonNode before = run(admin, "secrets status");
+        JsonNode plan = run(admin, "secrets rotate --new-key --dry-run");
+        assertEquals("add an encryption key on every server", plan.at("/steps/0").asString());
         JsonNode after = run(admin, "secrets rotate --new-key");
 
         assertEquals(before.path("generation").asInt() + 1, after.path("generation").asInt());

@@ -136,11 +136,7 @@ public final class BackupCommand extends CommandGroup {
                     new BackupVerifier(keys, scratch.path(), err::println)
                             .verify(source, clusterId);
         }
-        if (output.isJson()) {
-            output.print(out(), report);
-        } else {
-            report.print(out());
-        }
+        output.print(out(), report, report::print);
         if (!report.restorable()) {
             err.println("trireme: " + report.problem());
         }

@@ -12,9 +12,7 @@ import io.trireme.deploy.pki.AdminKubeconfig;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,17 +34,11 @@ import java.util.stream.Stream;
         description = "Shows and renews the servers' certificates, and rotates the CAs.",
         subcommands = {RotateCaCommand.class, RenewKubeconfigCommand.class},
         mixinStandardHelpOptions = true)
-public final class CertificatesCommand implements Runnable {
-    @Spec private CommandSpec spec;
+public final class CertificatesCommand extends CommandGroup {
     @Mixin private ClusterTarget cluster;
 
     ClusterTarget cluster() {
         return cluster;
-    }
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(spec.commandLine().getOut());
     }
 
     @Command(
@@ -65,7 +57,7 @@ public final class CertificatesCommand implements Runnable {
                     "A CA rotation has not been finished, so the old CAs are still trusted; run `%s`.\n"
                             .formatted(cluster.hint("certificates rotate-ca finish")));
         }
-        output.print(spec.commandLine().getOut(), report, text.toString());
+        output.print(out(), report, text.toString());
         return 0;
     }
 
@@ -104,7 +96,7 @@ public final class CertificatesCommand implements Runnable {
                 && kubeconfig.get().renew()) {
             rows.addAll(kubeconfigRows());
         }
-        output.print(spec.commandLine().getOut(), Map.of("certificates", rows), table(rows));
+        output.print(out(), Map.of("certificates", rows), table(rows));
         if (!report.warnings().isEmpty()) {
             throw new IOException(
                     "only the listed servers have confirmed the renewal; "

@@ -59,13 +59,7 @@ public final class CheckCommand implements Callable<Integer> {
         var check = new ClusterCheck(timeout, new SecureRandom(), this::progress);
         CheckReport report =
                 nodes.isEmpty() && cluster.isWorker() ? checkWorker(check) : checkCluster(check);
-        var out = spec.commandLine().getOut();
-        if (format.isJson()) {
-            format.print(out, report);
-        } else {
-            out.println(report.text());
-            out.flush();
-        }
+        format.print(spec.commandLine().getOut(), report, report.text() + "\n");
         return report.passed() ? 0 : 1;
     }
 

@@ -12,6 +12,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The output of a command that takes several steps. Progress goes to standard error. Plans and
@@ -66,6 +67,10 @@ final class ProgressDisplay {
 
     /** Prints either the report or the text, so that no token in them reaches standard error. */
     void report(Object report, String text) {
+        format.print(spec.commandLine().getOut(), report, text);
+    }
+
+    void report(Object report, Consumer<PrintWriter> text) {
         format.print(spec.commandLine().getOut(), report, text);
     }
 

@@ -5,6 +5,7 @@ import picocli.CommandLine.Option;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.PrintWriter;
+import java.util.function.Consumer;
 
 /** The option {@code -o} of a command that reports something. */
 final class ReportFormat {
@@ -33,10 +34,14 @@ final class ReportFormat {
 
     /** Prints the report as JSON, or else the text. */
     void print(PrintWriter out, Object report, String text) {
+        print(out, report, writer -> writer.print(text));
+    }
+
+    void print(PrintWriter out, Object report, Consumer<PrintWriter> text) {
         if (isJson()) {
             print(out, report);
         } else {
-            out.print(text);
+            text.accept(out);
             out.flush();
         }
     }

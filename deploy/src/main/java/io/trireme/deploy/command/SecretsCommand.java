@@ -17,16 +17,14 @@ import io.trireme.store.ClusterVersion;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,16 +36,10 @@ import java.util.TreeMap;
         description =
                 "Shows and rotates the encryption of Secrets at rest, and replaces the recovery key.",
         mixinStandardHelpOptions = true)
-public final class SecretsCommand implements Runnable {
+public final class SecretsCommand extends CommandGroup {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    @Spec private CommandSpec spec;
     @Mixin private ClusterTarget cluster;
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(spec.commandLine().getOut());
-    }
 
     @Command(
             name = "status",
@@ -56,11 +48,11 @@ public final class SecretsCommand implements Runnable {
                 "Exits with 1 if Secrets are not encrypted, or a rotation has not finished."
             },
             mixinStandardHelpOptions = true)
-    int status(@Mixin ReportFormat output, @Mixin TimeoutOption timeout)
+    int status(@Mixin ProgressDisplay display, @Mixin TimeoutOption timeout)
             throws IOException, InterruptedException {
         try (var reader = cluster.statusReader(timeout.orElse(TIMEOUT))) {
             SecretsStatus status = read(reader, reader.read().servers());
-            print(status, output);
+            display.report(status, out -> SecretsText.print(out, status));
             return status.encrypted() && status.progress() == Progress.done ? 0 : 1;
         }
     }
@@ -91,7 +83,7 @@ public final class SecretsCommand implements Runnable {
             @Mixin Prompt prompt,
             @Mixin UnarchivedOption unarchived,
             @Mixin WaitOption wait,
-            @Mixin ReportFormat output,
+            @Mixin ProgressDisplay display,
             @Mixin TimeoutOption timeout)
             throws IOException, InterruptedException {
         try (var reader = cluster.statusReader(timeout.orElse(TIMEOUT))) {
@@ -104,21 +96,20 @@ public final class SecretsCommand implements Runnable {
             if (addsKey) {
                 requireAllUp(servers);
             }
-            progress(
-                    "Plan for %s: %sencrypt all Secrets with a new data key, and erase the old values%s."
-                            .formatted(
-                                    cluster.name(),
-                                    addsKey ? "add an encryption key on every server, " : "",
-                                    purgeArchive ? " and the archive's history" : ""));
-            if (dryRun) {
-                print(before, output);
-                progress("Nothing was changed (--dry-run).");
-                return 0;
+            var steps = new ArrayList<String>();
+            if (addsKey) {
+                steps.add("add an encryption key on every server");
             }
+            steps.add("encrypt all Secrets with a new data key");
+            steps.add("erase the old values" + (purgeArchive ? " and the archive's history" : ""));
+            if (dryRun) {
+                return display.dryRun(cluster.name(), steps);
+            }
+            display.progress("Plan for " + cluster.name() + ": " + String.join(", ", steps) + ".");
             if (purgeArchive) {
                 prompt.confirm(ArchivePurge.question(cluster));
             }
-            String keyId = addsKey ? distributeKey(reader, servers) : "";
+            String keyId = addsKey ? distributeKey(reader, servers, display) : "";
             long generation =
                     reader.post(
                                     responding(servers).getFirst(),
@@ -126,18 +117,18 @@ public final class SecretsCommand implements Runnable {
                                     keyId)
                             .required("generation")
                             .asLong();
-            progress("Rotation " + generation + " has begun.");
+            display.progress("Rotation " + generation + " has begun.");
             SecretsStatus after = wait.until("rotation", "secrets", () -> requireRotated(reader));
             if (after.clusterVersion() >= ClusterVersion.ARCHIVE.value()) {
                 if (purgeArchive) {
-                    var _ = ArchivePurge.purgeAndWait(reader, wait, this::progress);
+                    var _ = ArchivePurge.purgeAndWait(reader, wait, display::progress);
                 } else {
-                    progress(
+                    display.progress(
                             "The archive keeps the old values until it expires; `%s` deletes them."
                                     .formatted(cluster.hint("backup purge")));
                 }
             }
-            print(after, output);
+            display.report(after, out -> SecretsText.print(out, after));
             return 0;
         }
     }
@@ -156,9 +147,13 @@ public final class SecretsCommand implements Runnable {
                 return operation.run(cluster, RecoveryKeyRotation.KIND, unarchived.parameters());
             } finally {
                 // Also after a failure, because some servers may have the new key.
-                progress(
-                        "Once the key is replaced, your copy opens only earlier backups. Keep it, and run `%s`."
-                                .formatted(cluster.hint("secrets save-recovery-key NEW_FILE")));
+                operation
+                        .display()
+                        .progress(
+                                "Once the key is replaced, your copy opens only earlier backups. Keep it, and run `%s`."
+                                        .formatted(
+                                                cluster.hint(
+                                                        "secrets save-recovery-key NEW_FILE")));
             }
         }
         Path pkiDir = cluster.pkiDir();
@@ -215,13 +210,14 @@ public final class SecretsCommand implements Runnable {
     }
 
     /** A key that reaches only some servers stays unused. */
-    private String distributeKey(StatusReader reader, List<ServerStatus> servers)
+    private static String distributeKey(
+            StatusReader reader, List<ServerStatus> servers, ProgressDisplay display)
             throws IOException, InterruptedException {
         var key = EncryptionKey.generate();
         for (ServerStatus server : servers) {
             var _ = reader.post(server, SecretsRoutes.KEYS, key.base64());
         }
-        progress(
+        display.progress(
                 "Added the key %s to %s on every server. Keep a copy of that file: new backups need it."
                         .formatted(key.id(), EncryptionKey.FILE_NAME));
         return key.id();
@@ -261,19 +257,5 @@ public final class SecretsCommand implements Runnable {
             throw new IOException("no server responded; see trireme status");
         }
         return up;
-    }
-
-    private void progress(String message) {
-        spec.commandLine().getErr().println(message);
-        spec.commandLine().getErr().flush();
-    }
-
-    private void print(SecretsStatus status, ReportFormat output) {
-        PrintWriter out = spec.commandLine().getOut();
-        if (output.isJson()) {
-            output.print(out, status);
-        } else {
-            SecretsText.print(out, status);
-        }
     }
 }

@@ -11,10 +11,8 @@ import io.trireme.deploy.members.StoreMember;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -33,17 +31,11 @@ import java.util.concurrent.atomic.AtomicLong;
             "start it with join: true (in a local cluster: up --join NAME), add it, promote it."
         },
         mixinStandardHelpOptions = true)
-public final class StoreMemberCommand implements Runnable {
+public final class StoreMemberCommand extends CommandGroup {
 
     private static final long PROGRESS_SECONDS = 10;
 
-    @Spec private CommandSpec spec;
     @Mixin private ClusterTarget cluster;
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(spec.commandLine().getOut());
-    }
 
     @Command(
             name = "list",
@@ -244,7 +236,7 @@ public final class StoreMemberCommand implements Runnable {
     }
 
     private MemberReport report(ReportFormat output) {
-        return new MemberReport(spec.commandLine().getOut(), output.isJson());
+        return new MemberReport(out(), output.isJson());
     }
 
     private void note(String line) {

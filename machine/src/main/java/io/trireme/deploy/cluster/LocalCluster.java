@@ -337,7 +337,7 @@ public final class LocalCluster {
         return layout.kubeconfig();
     }
 
-    Path pkiFolder() {
+    public Path pkiFolder() {
         return folder.resolve("pki");
     }
 
