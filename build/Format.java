@@ -7,7 +7,9 @@ import com.google.googlejavaformat.java.RemoveUnusedImports;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -50,12 +52,20 @@ final class Format {
         return formatter.formatSource(ImportOrderer.reorderImports(unusedRemoved, Style.AOSP));
     }
 
-    private static List<Path> javaFiles(Path root) throws IOException {
-        try (var files = Files.walk(root)) {
-            return files.filter(file -> file.toString().endsWith(".java"))
-                    .filter(file -> !root.relativize(file).toString().matches("(.*/)?target/.*"))
-                    .sorted()
-                    .toList();
+    /** Does not enter the directories in which Maven, npm or a cluster may be deleting files. */
+    private static List<Path> javaFiles(Path directory) throws IOException {
+        var found = new ArrayList<Path>();
+        try (var entries = Files.list(directory)) {
+            for (Path entry : entries.sorted().toList()) {
+                String name = entry.getFileName().toString();
+                if (name.endsWith(".java")) {
+                    found.add(entry);
+                } else if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)
+                        && !name.matches("target|node_modules|\\..*")) {
+                    found.addAll(javaFiles(entry));
+                }
+            }
         }
+        return found;
     }
 }
