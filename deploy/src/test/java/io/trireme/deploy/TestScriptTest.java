@@ -39,6 +39,7 @@ final class TestScriptTest {
         for (String script :
                 List.of(
                         "trireme",
+                        ".ci/nightly",
                         "build/jdk.sh",
                         "build/programs.sh",
                         "build/step",
@@ -161,6 +162,25 @@ final class TestScriptTest {
         assertFalse(Files.exists(clone.resolve("deploy/target/dist")));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "0, 1, 0, passed, 0",
+        "0, 1, 1, skipped, 0",
+        "0, 0, 0, FAILED, 1",
+        "7, 0, 0, skipped, 0"
+    })
+    void aNightlyStepPassesOnlyIfATestDid(int user, int found, int skipped, String result, int code)
+            throws Exception {
+        program("bin/id", "echo " + user);
+        program(
+                "trireme",
+                "echo %d passed, 0 failed, %d skipped".formatted(found - skipped, skipped));
+
+        assertEquals(code, startScript(".ci/nightly", "fuzz").waitFor());
+
+        assertEquals(result, read("output").split(" +", 3)[1]);
+    }
+
     private void buildMakes(String jar) throws IOException {
         program(
                 "maven/build",
@@ -177,7 +197,12 @@ final class TestScriptTest {
     }
 
     private Process start(String... arguments) throws IOException {
-        var command = new ProcessBuilder("bash", clone.resolve("trireme").toString(), "test");
+        return startScript("trireme", "test", arguments);
+    }
+
+    private Process startScript(String script, String first, String... arguments)
+            throws IOException {
+        var command = new ProcessBuilder("bash", clone.resolve(script).toString(), first);
         command.command().addAll(List.of(arguments));
         command.environment().compute("PATH", (_, path) -> clone.resolve("bin") + ":" + path);
         return command.redirectErrorStream(true)
