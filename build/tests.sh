@@ -170,7 +170,9 @@ run_quick_tests() {
 run_all_tests() {
   need_build_programs
   begin_build
-  start_build "$dist.new"
+  # Error Prone runs for minutes, which repays the optimizing compiler that .mvn/jvm.config turns off.
+  MAVEN_OPTS="-XX:TieredStopAtLevel=4 -XX:FreqInlineSize=50 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=500 ${MAVEN_OPTS:-}" \
+    start_build "$dist.new"
   start format "${maven_in_root[@]}" -N validate
   need_test_programs
   [[ $groups != *add-ons* ]] || need_add_on_programs
