@@ -17,7 +17,7 @@ root=${here%/deploy/packaging}
 modules=java.base,java.desktop,java.logging,java.management,java.naming,java.net.http,java.sql,java.xml
 modules+=,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.management.agent,jdk.management.jfr,jdk.naming.dns
 modules+=,jdk.net,jdk.security.auth,jdk.unsupported
-size_max=$((165 << 20))
+size_max=$((180 << 20))
 
 # Links the runtime once for each JDK and list of modules, and prints its directory.
 runtime() {
@@ -62,8 +62,8 @@ add_caches() {
   local tree=$1
   "$tree/runtime/bin/java" -Xshare:dump -XX:+UseCompactObjectHeaders >/dev/null
   "$root/build/train" "$tree/bin/trireme" "$tree/lib/aot" "$out/package-caches.log"
-  # A cache adds at least 10 MiB to the tarball, which has room only for the server's.
-  rm -f "$tree"/lib/aot/{balancer,command,hollow-nodes}.aot
+  # A cache adds at least 10 MiB to the tarball, and these two processes rarely start.
+  rm -f "$tree"/lib/aot/{balancer,hollow-nodes}.aot
 }
 
 write_tar() {
