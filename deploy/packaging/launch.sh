@@ -128,7 +128,10 @@ jvm_options() {
   [ -z "${TRIREME_LOG_LEVEL:-}" ] || common+=("-Dtrireme.log.level=$TRIREME_LOG_LEVEL")
   # The JVM silently ignores a cache that is damaged or was created with another JDK or other jars.
   local role=command
-  case $1 in server | agent | hollow-nodes | balancer) role=$1 ;; esac
+  case $1 in
+    server | agent | hollow-nodes | balancer) role=$1 ;;
+    help | --help | -h) [ -n "${3:-}" ] || role=none ;; # It prints a text sooner than a cache is mapped.
+  esac
   if [ -n "${TRIREME_AOT_OUTPUT:-}" ]; then
     common+=("-XX:AOTCacheOutput=$TRIREME_AOT_OUTPUT/$role.aot")
     # A method that C2 did not compile in training gets there very late, and training is short.
