@@ -14,7 +14,8 @@ import java.util.Optional;
 /** The builds of earlier releases. */
 public enum Release {
     FIRST("fef58ccf", ""),
-    SECOND("9a562a6d", "2");
+    SECOND("9a562a6d", "2"),
+    THIRD("67410080", "3");
 
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(30);
     private static final String BUILD =
@@ -34,8 +35,8 @@ public enum Release {
 
     /**
      * The built checkout that {@code -Dtrireme.release} or {@code TRIREME_RELEASE} names, or else
-     * one that is built from git history and kept in {@code target/}. For the second release, both
-     * names end with 2.
+     * one that is built from git history and kept in {@code target/}. For the second and third
+     * release, both names end with 2 and 3.
      */
     public TriremeScript require() throws IOException, InterruptedException {
         Optional<String> named =

@@ -22,7 +22,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Upgrades a loaded cluster of each release, and rolls one server back on the way. */
+/**
+ * Upgrades a loaded cluster of each release. An upgrade by hand rolls one server back on the way.
+ */
 @Tag("upgrade")
 final class RollingUpgradeIT {
     private static final String NAMESPACE = "upgrade";
@@ -31,7 +33,7 @@ final class RollingUpgradeIT {
     private static final int EXIT_DATA = 70;
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"FIRST", "SECOND"})
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void noWriteIsLostAndNoPodIsReplaced(Release from) throws Exception {
         try (var upgrade = RollingUpgrade.start(from)) {
@@ -44,6 +46,48 @@ final class RollingUpgradeIT {
                 upgrade.cluster().copyLogs(Path.of("target", "upgrade-logs", from.name()));
             }
         }
+    }
+
+    @Test
+    @Timeout(value = 60, unit = TimeUnit.MINUTES)
+    void commandOfTheThirdReleaseAppliesThisBuild() throws Exception {
+        String build = TriremeScript.require().script().getParent().toString();
+        try (var upgrade = RollingUpgrade.start(Release.THIRD)) {
+            RunningCluster cluster = upgrade.cluster();
+            Kubectl kubectl = deploy(cluster);
+            String pods = pods(kubectl);
+            assertCommandsWork(cluster, "before");
+
+            try (var workload = Workload.start(cluster.endpoints(), NAMESPACE, "upgrade")) {
+                upgrade.old().trireme("upgrade apply", "--yes", build).requireSuccess();
+                workload.judge().requireKept(WRITES_MIN);
+            } finally {
+                cluster.copyLogs(Path.of("target", "upgrade-logs", Release.THIRD.name()));
+            }
+
+            assertEquals(pods, pods(kubectl));
+            var again = cluster.trireme("upgrade apply", "--dry-run", build).requireSuccess();
+            assertTrue(again.out().contains("Nothing to do"), again::describe);
+            assertCommandsWork(upgrade.old(), "after");
+        }
+    }
+
+    /** For the commands of one build and the servers of another. */
+    private static void assertCommandsWork(RunningCluster cluster, String backup) throws Exception {
+        for (String command :
+                List.of(
+                        "status",
+                        "store member list",
+                        "config get",
+                        "secrets status",
+                        "certificates status",
+                        "archive status",
+                        "addon list",
+                        "token create")) {
+            cluster.trireme(command).requireSuccess();
+        }
+        cluster.trireme("store backup", cluster.folder().resolveSibling(backup).toString())
+                .requireSuccess();
     }
 
     private static void upgradeUnderLoad(RollingUpgrade upgrade, int oldVersion) throws Exception {
