@@ -5,6 +5,9 @@ import io.trireme.api.io.KubeconfigContext.Identity;
 import io.trireme.api.io.SslContexts;
 import io.trireme.api.pem.Pem;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
@@ -27,15 +30,13 @@ import javax.net.ssl.X509TrustManager;
  * rejected.
  */
 public final class KubeconfigCredentials implements Credentials {
+    private static final Logger log = LoggerFactory.getLogger(KubeconfigCredentials.class);
+
+    /** Release 0.3.0 accepts these, and the server is verified all the same. */
+    private static final List<String> IGNORED = List.of("proxy-url", "insecure-skip-tls-verify");
+
     private static final List<String> UNSUPPORTED =
-            List.of(
-                    "proxy-url",
-                    "insecure-skip-tls-verify",
-                    "auth-provider",
-                    "username",
-                    "password",
-                    "as-groups",
-                    "as-user-extra");
+            List.of("auth-provider", "username", "password", "as-groups", "as-user-extra");
     private static final int DNS_NAME = 2;
     private static final int IP_ADDRESS = 7;
 
@@ -58,6 +59,14 @@ public final class KubeconfigCredentials implements Credentials {
         for (String field : UNSUPPORTED) {
             if (isSet(context.cluster().path(field)) || isSet(context.user().path(field))) {
                 throw new IllegalArgumentException(field + " is not supported");
+            }
+        }
+        for (String field : IGNORED) {
+            if (isSet(context.cluster().path(field))) {
+                log.atWarn()
+                        .addKeyValue("field", field)
+                        .log(
+                                "ignoring a field of the kubeconfig; the connection is direct and verified");
             }
         }
         this.context = context;

@@ -37,6 +37,12 @@ final class CertificateKubeconfigTest {
                 List.of(URI.create("https://192.0.2.10:6443")),
                 CertificateKubeconfig.read(file).servers());
 
+        Files.writeString(
+                file, printed.replaceFirst("( +)server:", "$1proxy-url: http://proxy.invalid\n$0"));
+        assertEquals(
+                List.of(URI.create("https://192.0.2.10:6443")),
+                CertificateKubeconfig.read(file).servers());
+
         var unusable =
                 Map.of(
                         text.withToken("n", "secret"),

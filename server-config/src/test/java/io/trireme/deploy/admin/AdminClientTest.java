@@ -143,8 +143,6 @@ final class AdminClientTest {
             textBlock =
                     """
         tls-server-name: other         | token: t                    | not valid for the tls-server-name other
-        proxy-url: proxy               | token: t                    | proxy-url is not supported
-        insecure-skip-tls-verify: true | token: t                    | insecure-skip-tls-verify is not supported
         '' | token: t, as: ann, as-groups: [a]                       | as-groups is not supported
         '' | auth-provider: {name: oidc}                             | auth-provider is not supported
         '' | ''                                                      | needs a client certificate, a token or
@@ -163,6 +161,7 @@ final class AdminClientTest {
     @Test
     void withoutACaOnlyPublicOnesAreTrusted() {
         assertFails("certification path", "", "token: t");
+        assertFails("certification path", "insecure-skip-tls-verify: true", "token: t");
     }
 
     @Test
