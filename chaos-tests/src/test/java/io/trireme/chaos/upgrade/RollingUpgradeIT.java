@@ -9,9 +9,11 @@ import io.trireme.chaos.cluster.Manifests;
 import io.trireme.chaos.cluster.Result;
 import io.trireme.chaos.cluster.Rollout;
 import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaos.cluster.TriremeScript;
 import io.trireme.chaos.history.Workload;
 
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
