@@ -137,7 +137,8 @@ final class RecoverIT {
                 assertTrue(
                         command.out
                                 .toString()
-                                .startsWith("the recovery of server-1 was interrupted"),
+                                .matches(
+                                        "Unavailable: .*\n\nthe recovery of server-1 was interrupted(?s).*"),
                         command.out::toString);
             }
 

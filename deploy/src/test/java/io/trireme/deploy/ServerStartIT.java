@@ -265,6 +265,7 @@ final class ServerStartIT {
 
     @Test
     void closedTwiceIsClosed() throws IOException {
+        copy("data");
         var server = open(folder);
         server.close();
         server.close();
