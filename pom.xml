@@ -62,8 +62,10 @@
     <!-- Unlike maven.test.skip, this keeps the test jars, without which other modules do not resolve. -->
     <test.compile.skip>${maven.test.skip}</test.compile.skip>
     <maven.test.skip>false</maven.test.skip>
-    <!-- The lane of build/tests.sh in which a module's integration tests run. -->
+    <!-- The lanes of build/tests.sh in which a module's unit tests and integration tests run. -->
+    <skipTests>${lane.unit.skip}</skipTests>
     <skipITs>${lane.others.skip}</skipITs>
+    <lane.unit.skip>false</lane.unit.skip>
     <lane.others.skip>false</lane.others.skip>
     <lane.clusters.skip>false</lane.clusters.skip>
     <!-- For a Maven on an older JDK, which uses the toolchain; see the profile jdk-25. -->

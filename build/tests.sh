@@ -186,10 +186,12 @@ run_all_tests() {
   succeeded build || exit 1
   update_distribution
   end_build
-  # Tests of Raft clusters expect answers in real time, so only one more JVM runs beside them.
+  # Tests of Raft clusters expect answers in real time, so their modules take turns.
   start_lane clusters -Dlane.others.skip failsafe:integration-test failsafe:verify
+  # These two lanes are about equally long, and should end before chaos-tests takes all of a small machine.
+  start_lane unit -Dlane.others.skip surefire:test
   # In this order, a failure of one kind of test does not skip the other kind.
-  start_lane others -Dlane.clusters.skip failsafe:integration-test surefire:test failsafe:verify
+  start_lane others -Dlane.clusters.skip -Dlane.unit.skip failsafe:integration-test surefire:test failsafe:verify
   wait
 }
 

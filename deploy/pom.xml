@@ -11,6 +11,7 @@
   <artifactId>deploy</artifactId>
   <description>The trireme command, the embedded control plane, packages and units</description>
   <properties>
+    <skipTests>${lane.others.skip}</skipTests>
     <skipITs>${lane.clusters.skip}</skipITs>
     <it.forks>2</it.forks>
     <!-- All jars that `./trireme` runs on are in lib/ of it; `./trireme build` makes a new one aside. -->

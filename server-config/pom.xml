@@ -10,6 +10,9 @@
   </parent>
   <artifactId>server-config</artifactId>
   <description>Settings and PKI</description>
+  <properties>
+    <skipTests>${lane.others.skip}</skipTests>
+  </properties>
   <dependencies>
     <dependency><groupId>io.trireme</groupId><artifactId>raft-store</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>apiserver</artifactId></dependency>

@@ -59,12 +59,14 @@ final class TestScriptTest {
                 case $* in
                   *' validate') exec maven/format ;;
                   *' verify') exec maven/build ;;
+                  *lane.others.skip*surefire:test) exec maven/unit ;;
                   *lane.others.skip*) exec maven/clusters ;;
                   *) exec maven/others "$@" ;;
                 esac""");
         program("maven/format", SUCCESS);
         program("maven/clusters", PASSING);
         program("maven/others", PASSING);
+        program("maven/unit", PASSING);
         program("build/lint", "");
         program("build/train", "mkdir \"$2\" && cp \"$2/../lib/a.jar\" \"$2/server.aot\"");
         buildMakes("first");
@@ -72,7 +74,7 @@ final class TestScriptTest {
 
     @Test
     void addsUpTheLanesAndKeepsMavensOutputInFiles() throws Exception {
-        String output = run(0, "8 passed, 0 failed, 2 skipped");
+        String output = run(0, "12 passed, 0 failed, 3 skipped");
         assertContains(output, "node: 5 unit tests");
         assertFalse(output.contains("[INFO]"), output);
         assertContains(read("target/tests/others.log"), "BUILD SUCCESS");
@@ -92,7 +94,7 @@ final class TestScriptTest {
                 Caused by: java.io.IOException: disk full
                 [ERROR] Tests run: 3, Failures: 1, Errors: 1, Skipped: 0
                 [ERROR] Failed to execute goal'""");
-        String output = run(1, "5 passed, 2 failed, 1 skipped");
+        String output = run(1, "9 passed, 2 failed, 2 skipped");
         assertContains(
                 output,
                 "FAILED in deploy: a.BIT.starts",
@@ -106,10 +108,10 @@ final class TestScriptTest {
     @ParameterizedTest
     @CsvSource({
         "maven/build,    1, '0 passed, 1 failed, 0 skipped'",
-        "maven/format,   1, '8 passed, 1 failed, 2 skipped'",
-        "build/lint,     1, '8 passed, 1 failed, 2 skipped'",
-        "build/train,    1, '8 passed, 1 failed, 2 skipped'",
-        "maven/clusters, 0, '4 passed, 1 failed, 1 skipped'"
+        "maven/format,   1, '12 passed, 1 failed, 3 skipped'",
+        "build/lint,     1, '12 passed, 1 failed, 3 skipped'",
+        "build/train,    1, '12 passed, 1 failed, 3 skipped'",
+        "maven/clusters, 0, '8 passed, 1 failed, 2 skipped'"
     })
     void aFailedStepCountsAsAFailure(String step, int code, String lastLine) throws Exception {
         program(step, "echo the cause; exit " + code);
@@ -118,7 +120,7 @@ final class TestScriptTest {
 
     @Test
     void cachesAreTrainedAgainOnlyForOtherJars() throws Exception {
-        String passed = "8 passed, 0 failed, 2 skipped";
+        String passed = "12 passed, 0 failed, 3 skipped";
         assertContains(run(0, passed), "aot-caches");
         assertFalse(run(0, passed).contains("aot-caches"));
         buildMakes("second");
