@@ -15,7 +15,22 @@ final class Retry {
 
     static <T> T call(Wait.Attempt<T, IOException> request)
             throws IOException, InterruptedException {
-        return Wait.upTo(LIMIT).every(PAUSE).retry(request, Retry::isTemporary);
+        return call(request, LIMIT);
+    }
+
+    /**
+     * The limit counts from the first failure, because a timeout or an upload alone can exceed it.
+     */
+    static <T> T call(Wait.Attempt<T, IOException> request, Duration limit)
+            throws IOException, InterruptedException {
+        try {
+            return request.run();
+        } catch (IOException e) {
+            if (!isTemporary(e)) {
+                throw e;
+            }
+        }
+        return Wait.upTo(limit).every(PAUSE).retry(request, Retry::isTemporary);
     }
 
     static boolean isTemporary(Exception failure) {
