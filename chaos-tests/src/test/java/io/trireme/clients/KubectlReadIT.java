@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.chaos.cluster.ConcurrentTest;
+import io.trireme.chaos.cluster.RunningCluster;
+
+import org.junit.jupiter.api.BeforeAll;
 
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +21,20 @@ class KubectlReadIT {
 
     KubectlReadIT(Workspace shop) {
         this.shop = shop;
+    }
+
+    /**
+     * After an earlier test's fault, one server may lead both roles. It soon hands one over, which
+     * can drop the Events that these tests expect.
+     */
+    @BeforeAll
+    static void awaitSeparateLeaders(RunningCluster cluster) throws Exception {
+        cluster.awaitStatus(
+                state ->
+                        state.led()
+                                && !state.holder("controller-manager")
+                                        .equals(state.holder("scheduler")),
+                Duration.ofMinutes(5));
     }
 
     @ConcurrentTest

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 
 import org.junit.jupiter.api.Test;
@@ -80,12 +81,12 @@ final class WorkerAddressTest {
         join("--name a --address 192.0.2.8 --agent-only").write(files);
         assertFalse(join("--name a --address 192.0.2.9 --agent-only").isNew(files));
         assertThrows(
-                ConfigException.class,
+                RejectedException.class,
                 () -> join("--name b --address 192.0.2.8 --agent-only").isNew(files));
 
         join("--name a --address 192.0.2.8").write(files);
         assertThrows(
-                ConfigException.class, () -> join("--name a --address 192.0.2.9").isNew(files));
+                RejectedException.class, () -> join("--name a --address 192.0.2.9").isNew(files));
     }
 
     private static InstallRecord join(String options) {
