@@ -55,6 +55,26 @@ public final class KubeconfigContext {
                     name.isEmpty() ? "current-context is not set" : "the cluster has no server");
         }
         this.user = named(files, "user", context.text("user"));
+        if (chosen.isPresent() || !context.file().equals(cluster.file())) {
+            requireOneServer(files);
+        }
+    }
+
+    /** Generated files share their names, so one file's context can get another file's cluster. */
+    private void requireOneServer(List<Entry> files) {
+        String clusterName = context.text("cluster");
+        for (Entry other : allNamed(files, "cluster", clusterName)) {
+            if (!other.text("server").equals(server())) {
+                throw new IllegalArgumentException(
+                        "cluster \"%s\" is %s in %s, but %s in %s; use one file, or give each file's cluster, user and context their own names"
+                                .formatted(
+                                        clusterName,
+                                        server(),
+                                        cluster.file(),
+                                        other.text("server"),
+                                        other.file()));
+            }
+        }
     }
 
     public static KubeconfigContext read(Path file) throws IOException {
@@ -142,13 +162,23 @@ public final class KubeconfigContext {
                 : Optional.of(Files.readAllBytes(entry.file().resolveSibling(path)));
     }
 
-    private static Entry named(List<Entry> files, String kind, String name) {
+    private static List<Entry> allNamed(List<Entry> files, String kind, String name) {
+        var found = new ArrayList<Entry>();
         for (Entry root : files) {
-            for (var entry : root.fields().path(kind + "s")) {
-                if (entry.path("name").asString("").strip().equals(name)) {
-                    return new Entry(root.file(), entry.path(kind));
-                }
-            }
+            root.fields()
+                    .path(kind + "s")
+                    .valueStream()
+                    .filter(entry -> entry.path("name").asString("").strip().equals(name))
+                    .findFirst()
+                    .ifPresent(entry -> found.add(new Entry(root.file(), entry.path(kind))));
+        }
+        return found;
+    }
+
+    private static Entry named(List<Entry> files, String kind, String name) {
+        List<Entry> found = allNamed(files, kind, name);
+        if (!found.isEmpty()) {
+            return found.getFirst();
         }
         if (name.isEmpty()) {
             return new Entry(files.getFirst().file(), MissingNode.getInstance());

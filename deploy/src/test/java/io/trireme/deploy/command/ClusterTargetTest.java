@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.install.MachineFiles;
 
 import org.junit.jupiter.api.BeforeAll;
@@ -144,6 +145,30 @@ final class ClusterTargetTest {
         var failure =
                 assertThrows(RuntimeException.class, target(local, machine, variable, flags)::own);
         assertTrue(failure.getMessage().contains(message), failure::toString);
+    }
+
+    @Test
+    void contextNeverGetsTheClusterOfAnotherFile() throws IOException {
+        write(
+                "renamed",
+                """
+                current-context: staging
+                contexts: [{name: staging, context: {cluster: trireme, user: trireme-admin}}]
+                clusters: [{name: trireme, cluster: {server: "https://127.0.0.1:1"}}]
+                """);
+        write(
+                "switched",
+                Files.readString(a.kubeconfig())
+                        .replaceAll("current-context:.*", "current-context: staging"));
+
+        for (ClusterTarget target :
+                List.of(
+                        target("-", "-", "@/a/kubeconfig:@/b/kubeconfig", "--context trireme"),
+                        target("-", "-", "@/a/kubeconfig:@/renamed", "--context staging"),
+                        target("-", "-", "@/switched:@/renamed", ""))) {
+            var failure = assertThrows(ConfigException.class, target::endpoint);
+            assertTrue(failure.getMessage().contains("use one file"), failure::toString);
+        }
     }
 
     @Test
