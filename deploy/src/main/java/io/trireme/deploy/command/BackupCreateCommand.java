@@ -122,7 +122,10 @@ class BackupCreateCommand implements Callable<Integer> {
     private void printSealed(Path secrets) {
         spec.commandLine()
                 .getErr()
-                .println("The CAs and keys are sealed with the recovery key in " + secrets + ".");
+                .println(
+                        "The CAs and keys are in "
+                                + secrets
+                                + ", sealed with the recovery key. A restore needs your own copy of that key.");
     }
 
     /** The backup is valid without the secrets, so a failure is only a warning. */
