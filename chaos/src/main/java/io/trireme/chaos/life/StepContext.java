@@ -1,0 +1,41 @@
+package io.trireme.chaos.life;
+
+import io.trireme.chaos.life.check.Observation;
+import io.trireme.chaos.life.plan.PlannedStep;
+import io.trireme.chaos.life.plan.Round;
+
+import java.time.Duration;
+import java.util.List;
+
+/** A step's view of its round. It is the same object in all phases, and any thread may use it. */
+public interface StepContext {
+    PlannedStep planned();
+
+    Round round();
+
+    /** The names of the servers that the step hits. */
+    List<String> targets();
+
+    /** The time since the start of the life, as observations need it. */
+    Duration now();
+
+    /** Marks that the step has taken effect. Only the time until {@link #end} counts for pairs. */
+    void begin();
+
+    /** Marks the end of the effect. The return from {@link Step#run} does so too. */
+    void end();
+
+    /** Waits for the step's planned length, and until the round's operations have been started. */
+    void hold() throws InterruptedException;
+
+    /** Waits until the round's operations have returned from their run, or for the given time. */
+    void awaitOperations(Duration limit) throws InterruptedException;
+
+    void observe(Observation observation);
+
+    /** Adds a line to the output and to the report's timeline. */
+    void log(String line);
+
+    /** Declares that the certificates and tokens that were issued before a time must now fail. */
+    void revokeCredentials(Duration issuedBefore);
+}
