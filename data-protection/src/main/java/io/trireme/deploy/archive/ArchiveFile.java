@@ -24,7 +24,7 @@ record ArchiveFile(Kind kind, long after, long last, Instant time, long sizeByte
                     .withZone(ZoneOffset.UTC);
     private static final Pattern NAME =
             Pattern.compile(
-                    "(changes|full|jump|key|secrets|unsealed)-(\\d{19})-(\\d{19})-([\\dT.]{19}Z)(?:-([0-9a-f]{1,16}))?");
+                    "(changes|full|jump|key|link|secrets|unsealed)-(\\d{19})-(\\d{19})-([\\dT.]{19}Z)(?:-([0-9a-f]{1,16}))?");
 
     enum Kind {
         FULL,
@@ -40,6 +40,8 @@ record ArchiveFile(Kind kind, long after, long last, Instant time, long sizeByte
         KEY,
         /** A marker of a {@link ClockJump} after this revision. The label is the time before it. */
         JUMP,
+        /** The {@link Link} of the off-site full backup with this revision and time. */
+        LINK,
         /** A marker, never off site: the secrets for the revisions from this one on are missing. */
         UNSEALED
     }

@@ -19,6 +19,11 @@ import java.util.stream.Stream;
 record Catalog(List<ArchiveFile> files) {
     static final Catalog EMPTY = new Catalog(List.of());
 
+    static final Comparator<ArchiveFile> BY_NAME =
+            Comparator.comparingLong(ArchiveFile::last)
+                    .thenComparingLong(ArchiveFile::after)
+                    .thenComparing(ArchiveFile::time);
+
     /** A full backup and the segments that follow it without a gap. */
     record Chain(ArchiveFile full, List<ArchiveFile> segments) {
         ArchiveFile end() {
@@ -68,12 +73,7 @@ record Catalog(List<ArchiveFile> files) {
 
     /** The segment with the last name. */
     Optional<ArchiveFile> findLastSegment() {
-        return files.stream()
-                .filter(ArchiveFile::isSegment)
-                .max(
-                        Comparator.comparingLong(ArchiveFile::last)
-                                .thenComparingLong(ArchiveFile::after)
-                                .thenComparing(ArchiveFile::time));
+        return files.stream().filter(ArchiveFile::isSegment).max(BY_NAME);
     }
 
     /** The secrets that were current at a revision. */
@@ -217,7 +217,7 @@ record Catalog(List<ArchiveFile> files) {
                     case CHANGES -> file.last() <= full.last();
                     case SECRETS -> file.after() < secrets;
                     case KEY -> file.after() < key;
-                    case JUMP -> file.after() < full.last();
+                    case JUMP, LINK -> file.after() < full.last();
                     case OPEN, UNSEALED -> false;
                 };
     }

@@ -1,7 +1,5 @@
 package io.trireme.deploy.archive;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.trireme.api.timeline.Position;
 import io.trireme.api.timeline.Relation;
 import io.trireme.deploy.pki.RecoveryKeys;
@@ -15,18 +13,16 @@ import java.util.Optional;
 
 /**
  * The check that the store descends from what an archive holds. Each result is the reason why it
- * does not, or empty. The evidence off site is a position behind each segment's last block, where
- * readers of changes never look.
+ * does not, or empty. The evidence off site is the position in a {@link Link}.
  */
 record Continuity(Timeline timeline, LocalArchive files, Sealer sealer) {
-    private static final String TRAILER = "\ntrireme-position ";
-    private static final int TRAILER_BYTES_MAX = 1024;
+
     private static final String ROLLED_BACK =
             "the store is older than its archive, as on a machine that was reverted or cloned";
 
-    /** The end of an off-site segment with any of the changes that this server has seen. */
-    byte[] trailer() {
-        return (TRAILER + timeline.position().text()).getBytes(ISO_8859_1);
+    /** The link for a file with any of the changes that this server has seen. */
+    byte[] link(List<ArchiveFile> builtOn) {
+        return new Link(builtOn, timeline.position().text()).encode();
     }
 
     /** Evidence that is damaged proves nothing. */
@@ -60,15 +56,18 @@ record Continuity(Timeline timeline, LocalArchive files, Sealer sealer) {
     }
 
     Optional<String> checkOffSite(ArchiveSource source, Catalog catalog) throws IOException {
-        Optional<String> byRevision = checkRevision(catalog);
+        Optional<String> fork = checkRevision(catalog);
+        if (fork.isEmpty()) {
+            fork = checkFull(source, catalog);
+        }
         Optional<ArchiveFile> last = catalog.findLastSegment();
-        if (byRevision.isPresent() || last.isEmpty()) {
-            return byRevision;
+        if (fork.isPresent() || last.isEmpty()) {
+            return fork;
         }
         RecoveryKeys keys = sealer.knownKeys();
         Optional<byte[]> content = source.findContent(last.get(), keys);
         if (content.isPresent()) {
-            return checkPosition(positionIn(content.get()));
+            return Link.parse(content.get()).map(Link::position).flatMap(this::checkPosition);
         }
         if (endsWithOwnBlock(last.get())) {
             return Optional.empty();
@@ -85,11 +84,14 @@ record Continuity(Timeline timeline, LocalArchive files, Sealer sealer) {
                 "the archive's last file is damaged, or sealed with a recovery key that this server lacks");
     }
 
-    private static String positionIn(byte[] segment) {
-        int length = Math.min(segment.length, TRAILER_BYTES_MAX);
-        String tail = new String(segment, segment.length - length, length, ISO_8859_1);
-        int start = tail.lastIndexOf(TRAILER);
-        return start < 0 ? "" : tail.substring(start + TRAILER.length());
+    /** A full backup that starts a chain has no segment that vouches for it. */
+    private Optional<String> checkFull(ArchiveSource source, Catalog catalog) throws IOException {
+        Optional<ArchiveFile> full = catalog.findNewest(ArchiveFile.Kind.FULL);
+        return full.isEmpty()
+                ? Optional.empty()
+                : Link.find(source, full.get(), sealer.knownKeys())
+                        .map(Link::position)
+                        .flatMap(this::checkPosition);
     }
 
     /** Whether this server has a block with a file's last revision and millisecond. */

@@ -97,7 +97,7 @@ final class OffSite implements AutoCloseable {
                         SealedFile.sizeBytes(file.sizeBytes()),
                         () -> SealedFile.seal(content.open(), file.name(), key));
         catalog.updateAndGet(known -> known.without(old -> replaces(file, old)).with(file));
-        if (!file.hasData()) {
+        if (!file.hasData() && file.kind() != ArchiveFile.Kind.LINK) {
             // An interrupted upload may have left some for changes that never arrived.
             long end = catalog().lastRevision();
             for (ArchiveFile old : catalog().all(file.kind())) {

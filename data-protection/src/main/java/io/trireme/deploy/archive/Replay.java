@@ -122,7 +122,7 @@ public final class Replay {
                                         })
                         .map(ArchiveFile::last)
                         .orElse(0L);
-        catalog = source.catalog(from);
+        catalog = new Lineage(source, keys).catalog(from);
     }
 
     private void skip(DamagedFileException e) throws IOException {
@@ -132,7 +132,8 @@ public final class Replay {
         progress.accept("warning: " + e.getMessage());
         damage.add(e.getMessage());
         catalog =
-                source.catalog(0)
+                new Lineage(source, keys)
+                        .catalog(0)
                         .without(
                                 file ->
                                         damage.stream()

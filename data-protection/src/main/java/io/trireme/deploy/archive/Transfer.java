@@ -95,7 +95,7 @@ final class Transfer {
             sendJump(end.get(), full.get().time(), key);
         }
         sendKeys(own, full.get().last(), full.get(), key);
-        copy(full.get(), full.get(), key);
+        copyFull(full.get(), List.of(), key);
         return end.isPresent() ? Outcome.GAP : Outcome.MORE;
     }
 
@@ -112,7 +112,7 @@ final class Transfer {
         var out = new ByteArrayOutputStream();
         out.write(SegmentReader.HEADER.array());
         List<Block> blocks = readBlocks(segments, end.last(), out);
-        out.write(parts.continuity().trailer());
+        out.write(parts.continuity().link(List.of(verified(end))));
         byte[] bytes = out.toByteArray();
         Block last = blocks.getLast();
         var file =
@@ -126,6 +126,17 @@ final class Transfer {
         sendKeys(own, end.last() + 1, file, key);
         remote.upload(file, key, () -> new ByteArrayInputStream(bytes));
         return last.last() >= segments.getLast().last() ? Outcome.CAUGHT_UP : Outcome.MORE;
+    }
+
+    /**
+     * Of the segments that end together, only the one with the last name was compared with the
+     * store.
+     */
+    private ArchiveFile verified(ArchiveFile end) {
+        return remote.catalog()
+                .findLastSegment()
+                .filter(last -> end.isSegment() && last.last() == end.last())
+                .orElse(end);
     }
 
     private List<Block> readBlocks(
@@ -251,10 +262,17 @@ final class Transfer {
                         .filter(file -> file.last() <= chain.get().end().last())
                         .findFirst();
         if (full.isPresent()) {
-            var _ = remote.requireContinued();
-            copy(full.get(), full.get(), key);
+            copyFull(
+                    full.get(), remote.requireContinued().findLastSegment().stream().toList(), key);
         }
         return full.isPresent();
+    }
+
+    private void copyFull(ArchiveFile full, List<ArchiveFile> builtOn, RecoveryKey key)
+            throws IOException {
+        byte[] link = parts.continuity().link(builtOn);
+        remote.upload(Link.fileOf(full, link.length), key, () -> new ByteArrayInputStream(link));
+        copy(full, full, key);
     }
 
     private void copy(ArchiveFile own, ArchiveFile target, RecoveryKey key) throws IOException {

@@ -10,6 +10,7 @@
  * key-LAST-AFTER-TIME-ID          a marker: the recovery key of the revisions above AFTER
  * jump-AFTER-AFTER-TIME-BEFORE    a marker: the time jumps after that revision
  * NAME.sealed                     any of these, off site
+ * link-REVISION-REVISION-TIME     off site and sealed: the files that a full backup builds on
  * unsealed-REVISION-REVISION-TIME a marker: the server could not seal its secrets
  * position                        the store's position, in a server's own archive
  * origin                          how the archive began, and which archives it succeeds

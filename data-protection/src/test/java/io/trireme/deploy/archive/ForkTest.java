@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -163,6 +164,50 @@ final class ForkTest {
             TestSite.upload(server, "empty");
             TestSite.assertContains(
                     "archives of 3 clusters", site.refusal(TestSite.LATEST, server.key()));
+        }
+    }
+
+    /** The clone has checked the directory, and its files arrive after the original's next ones. */
+    @ParameterizedTest
+    @CsvSource({"changes-, true", "full-|link-, false"})
+    void delayedUploadOfACloneIsNotSplicedIntoARestore(String delayed, boolean withOwnArchive)
+            throws IOException, InterruptedException {
+        var copy = new TestSite(site.root().resolve("copy"));
+        try (var original = site.server("a", store).start()) {
+            TestSite.upload(original, "common");
+            Path directory = directories().getFirst();
+            Path inFlight = copy.directory().resolve(directory.getFileName());
+            copyNew(directory, inFlight, "");
+            try (var clone = copy.server("a", store.snapshot())) {
+                if (withOwnArchive) {
+                    copyNew(original.directory(), clone.directory(), "");
+                }
+                clone.put("/clone", "1");
+                clone.put("/clone", "2");
+                TestSite.upload(clone.start(), "clone");
+            }
+            var early = TestSite.upload(original, "early");
+            for (int i = 0; i < 10; i++) {
+                original.put("/filler", "" + i);
+            }
+            TestSite.upload(original, "original");
+            original.stop();
+            Map<String, String> expected = restore(directory, original);
+
+            copyNew(inFlight, directory, delayed);
+
+            assertEquals(expected, restore(directory, original));
+            assertEquals("early", site.restore(early, original.key()));
+        }
+    }
+
+    private static void copyNew(Path from, Path to, String prefixes) throws IOException {
+        Files.createDirectories(to);
+        for (Path file : TestArchive.files(from, "")) {
+            String name = file.getFileName().toString();
+            if (name.matches("(" + prefixes + ").*") && Files.notExists(to.resolve(name))) {
+                Files.copy(file, to.resolve(name));
+            }
         }
     }
 }
