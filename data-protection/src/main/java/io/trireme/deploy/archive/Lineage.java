@@ -1,6 +1,13 @@
 package io.trireme.deploy.archive;
 
+import io.trireme.deploy.pki.RecoveryKeys;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * The selection of one history from an off-site directory. A clone has a copy of the uploader's
@@ -80,5 +87,24 @@ record Lineage(ArchiveSource source, RecoveryKeys keys) {
 
     private Optional<ArchiveFile> findPrevious(ArchiveFile segment) throws IOException {
         return Link.find(source, segment, keys).flatMap(Link::findPrevious);
+    }
+
+    /** The secrets that were uploaded for a revision, whether they are still there or not. */
+    Optional<ArchiveFile> findSecrets(Catalog catalog, long revision) throws IOException {
+        if (!source.isSealed()) {
+            return Optional.empty();
+        }
+        for (ArchiveFile file : catalog.files()) {
+            if (file.hasData()
+                    && (file.last() == revision
+                            || (file.after() < revision && revision < file.last()))) {
+                Optional<ArchiveFile> named =
+                        Link.find(source, file, keys).flatMap(link -> link.findSecrets(revision));
+                if (named.isPresent()) {
+                    return named;
+                }
+            }
+        }
+        return Optional.empty();
     }
 }

@@ -2,7 +2,12 @@ package io.trireme.deploy.archive;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.trireme.deploy.pki.RecoveryKeys;
+
+import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -10,7 +15,8 @@ import java.util.stream.Stream;
  * where readers of changes never look. A full backup has it in a file of its own. Release 0.3.0
  * wrote none.
  *
- * @param files the files that the writer built on
+ * @param files the files that the writer built on: the end of its chain, and the secrets for the
+ *     new revisions, oldest first
  * @param position the store's position, no earlier than the file's last change
  */
 record Link(List<ArchiveFile> files, String position) {
@@ -53,5 +59,9 @@ record Link(List<ArchiveFile> files, String position) {
     /** The end of the writer's chain; empty for a full backup that starts a chain. */
     Optional<ArchiveFile> findPrevious() {
         return files.stream().filter(ArchiveFile::hasData).findFirst();
+    }
+
+    Optional<ArchiveFile> findSecrets(long revision) {
+        return new Catalog(files).findSecrets(revision);
     }
 }

@@ -199,7 +199,7 @@ public final class Replay {
             progress.accept("warning: " + text);
             skippedSecrets.add(text);
         }
-        List<ArchiveFile> candidates = catalog.secretsForRestore(revision);
+        List<ArchiveFile> candidates = secretsFor(revision);
         if (candidates.isEmpty()) {
             throw new ConfigException(source.url() + " has no file of sealed secrets");
         }
@@ -211,14 +211,49 @@ public final class Replay {
             if (catalog.findKey(file.last())
                     .flatMap(marker -> keys.find(marker.label()))
                     .isPresent()) {
-                String text = new DamagedFileException(file.name()).getMessage();
-                progress.accept("warning: " + text + "; looking for later keys and settings");
-                skippedSecrets.add(text);
+                skipSecrets(new DamagedFileException(file.name()).getMessage());
             }
         }
         throw new ConfigException(
                 "%s was sealed with another recovery key, or its file %s is damaged%s"
                         .formatted(source.url(), candidates.getFirst().name(), keyHint()));
+    }
+
+    /**
+     * The best first. A listing alone does not show that the right file is missing, or that another
+     * is a clone's.
+     */
+    private List<ArchiveFile> secretsFor(long revision) throws IOException {
+        List<ArchiveFile> listed = catalog.secretsForRestore(revision);
+        Optional<ArchiveFile> named = new Lineage(source, keys).findSecrets(catalog, revision);
+        if (named.isEmpty()) {
+            return listed;
+        }
+        ArchiveFile own = named.get();
+        List<ArchiveFile> later =
+                listed.stream()
+                        .filter(
+                                file ->
+                                        file.last() >= own.last()
+                                                && !file.name().equals(own.name()))
+                        .toList();
+        if (catalog.all(ArchiveFile.Kind.SECRETS).stream()
+                .anyMatch(file -> file.name().equals(own.name()))) {
+            return Stream.concat(Stream.of(own), later.stream()).toList();
+        }
+        String text = own.name() + " is missing";
+        if (later.isEmpty() && !listed.isEmpty()) {
+            throw new ConfigException(
+                    "revision %d cannot be restored: %s from %s, and earlier keys and settings may not fit. Put the file back, or pass --to-revision %d"
+                            .formatted(revision, text, source.url(), own.last() - 1));
+        }
+        skipSecrets(text);
+        return later;
+    }
+
+    private void skipSecrets(String reason) {
+        progress.accept("warning: " + reason + "; looking for later keys and settings");
+        skippedSecrets.add(reason);
     }
 
     private Optional<Catalog.Chain> findChain(long revision) {

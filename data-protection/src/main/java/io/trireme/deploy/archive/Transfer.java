@@ -33,9 +33,9 @@ final class Transfer {
     private final Follower follower;
     private final OffSite remote;
 
-    // The own secrets that were sent last, and their name off site.
+    // The own secrets that were sent last, and their copy off site.
     private Optional<ArchiveFile> secretsSent = Optional.empty();
-    private String secretsCopy = "";
+    private Optional<ArchiveFile> secretsCopy = Optional.empty();
 
     Transfer(ArchiveParts parts, Follower follower, OffSite remote) {
         this.parts = parts;
@@ -94,8 +94,8 @@ final class Transfer {
         if (end.isPresent()) {
             sendJump(end.get(), full.get().time(), key);
         }
-        sendKeys(own, full.get().last(), full.get(), key);
-        copyFull(full.get(), List.of(), key);
+        long revision = full.get().last();
+        copyFull(full.get(), sendKeys(own, revision, revision, full.get().time(), key), key);
         return end.isPresent() ? Outcome.GAP : Outcome.MORE;
     }
 
@@ -112,9 +112,12 @@ final class Transfer {
         var out = new ByteArrayOutputStream();
         out.write(SegmentReader.HEADER.array());
         List<Block> blocks = readBlocks(segments, end.last(), out);
-        out.write(parts.continuity().link(List.of(verified(end))));
-        byte[] bytes = out.toByteArray();
         Block last = blocks.getLast();
+        var builtOn = new ArrayList<>(List.of(verified(end)));
+        sendJump(end, blocks.getFirst().time(), key);
+        builtOn.addAll(sendKeys(own, end.last() + 1, last.last(), last.time(), key));
+        out.write(parts.continuity().link(builtOn));
+        byte[] bytes = out.toByteArray();
         var file =
                 new ArchiveFile(
                         ArchiveFile.Kind.CHANGES,
@@ -122,8 +125,7 @@ final class Transfer {
                         last.last(),
                         last.time(),
                         bytes.length);
-        sendJump(end, blocks.getFirst().time(), key);
-        sendKeys(own, end.last() + 1, file, key);
+
         remote.upload(file, key, () -> new ByteArrayInputStream(bytes));
         return last.last() >= segments.getLast().last() ? Outcome.CAUGHT_UP : Outcome.MORE;
     }
@@ -179,21 +181,21 @@ final class Transfer {
     }
 
     /**
-     * Sends the key's marker and the secrets for the revisions from {@code first} to a file's end.
+     * Sends the key's marker and the secrets for the revisions from {@code first} to {@code last}.
+     * Returns those secrets, as they are named off site.
      */
-    private void sendKeys(Catalog own, long first, ArchiveFile data, RecoveryKey key)
-            throws IOException {
+    private List<ArchiveFile> sendKeys(
+            Catalog own, long first, long last, Instant time, RecoveryKey key) throws IOException {
         if (findMarker(remote.catalog(), key).isEmpty()) {
             long after = Math.max(first - 1, remote.catalog().lastRevision());
             long alone = Math.max(after + 1, findMarker(own, key).orElseThrow().last());
             secretsSent = Optional.empty();
             remote.mark(
-                    new ArchiveFile(ArchiveFile.Kind.KEY, after, alone, data.time(), 0, key.id()),
-                    key);
+                    new ArchiveFile(ArchiveFile.Kind.KEY, after, alone, time, 0, key.id()), key);
         }
         if (remote.catalog()
                 .findNewest(ArchiveFile.Kind.SECRETS)
-                .filter(file -> file.name().equals(secretsCopy))
+                .filter(file -> secretsCopy.map(ArchiveFile::name).equals(Optional.of(file.name())))
                 .isEmpty()) {
             secretsSent = Optional.empty();
         }
@@ -204,12 +206,13 @@ final class Transfer {
                                 () ->
                                         new IOException(
                                                 "this server's archive has no sealed secrets"));
-        sendSecrets(current, first, key);
+        var sent = new ArrayList<>(List.of(sendSecrets(current, first, key)));
         for (ArchiveFile later : own.all(ArchiveFile.Kind.SECRETS)) {
-            if (later.last() > current.last() && later.last() <= data.last()) {
-                sendSecrets(later, later.last(), key);
+            if (later.last() > current.last() && later.last() <= last) {
+                sent.add(sendSecrets(later, later.last(), key));
             }
         }
+        return sent;
     }
 
     /** The off-site archive has jumps of its own, since the uploaders' clocks may differ. */
@@ -220,13 +223,15 @@ final class Transfer {
         }
     }
 
-    private void sendSecrets(ArchiveFile own, long from, RecoveryKey key) throws IOException {
+    private ArchiveFile sendSecrets(ArchiveFile own, long from, RecoveryKey key)
+            throws IOException {
         if (!secretsSent.equals(Optional.of(own))) {
             var copy = new ArchiveFile(own.kind(), from, from, own.time(), own.sizeBytes());
             copy(own, copy, key);
             secretsSent = Optional.of(own);
-            secretsCopy = copy.name();
+            secretsCopy = Optional.of(copy);
         }
+        return secretsCopy.orElseThrow();
     }
 
     /**

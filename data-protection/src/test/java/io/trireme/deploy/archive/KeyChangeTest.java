@@ -292,4 +292,22 @@ final class KeyChangeTest {
             assertEquals("", server.warnings());
         }
     }
+
+    @Test
+    void restoreDoesNotTakeEarlierSecretsForMissingOnes() throws IOException, InterruptedException {
+        try (var server = site.server("a", new InMemoryStore()).start()) {
+            var before = TestSite.upload(server, "before");
+            server.stop();
+            TestSite.upload(server.start(), "after");
+            server.stop();
+            Path directory = TestArchive.files(site.directory(), "trireme-").getFirst();
+
+            Files.delete(TestArchive.files(directory, "secrets-").getLast());
+
+            String refusal = site.refusal(TestSite.LATEST, server.key());
+            TestSite.assertContains("is missing", refusal);
+            TestSite.assertContains("--to-revision", refusal);
+            assertEquals("before", site.restore(before, server.key()));
+        }
+    }
 }
