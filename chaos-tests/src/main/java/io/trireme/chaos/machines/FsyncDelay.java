@@ -1,6 +1,8 @@
 package io.trireme.chaos.machines;
 
 import io.trireme.api.io.Durable;
+import io.trireme.chaos.targets.Preload;
+import io.trireme.chaos.targets.PreloadedLibrary;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,8 +22,8 @@ public final class FsyncDelay {
     }
 
     /** Makes the library in a folder, with no delay so far. */
-    public static FsyncDelay make(Path folder) throws IOException, InterruptedException {
-        Path library = PreloadedLibrary.make(folder, "fsync_delay.c");
+    public static FsyncDelay make(Path folder) throws IOException {
+        Path library = PreloadedLibrary.make(folder, FsyncDelay.class, "fsync_delay.c");
         var delay = new FsyncDelay(library, folder.resolve("millis"));
         delay.set(Duration.ZERO);
         return delay;

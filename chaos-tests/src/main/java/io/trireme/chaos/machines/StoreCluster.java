@@ -12,6 +12,7 @@ import io.trireme.chaos.disk.DiskOperation;
 import io.trireme.chaos.disk.PowerCutDisk;
 import io.trireme.chaos.etcd.EtcdAccess;
 import io.trireme.chaos.etcd.EtcdConnection;
+import io.trireme.chaos.targets.Preload;
 import io.trireme.client.tls.TlsContexts;
 
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.trireme.chaos.faults;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.chaos.disk.FileDamage;
 import io.trireme.chaos.machines.Network;
 import io.trireme.chaos.machines.Operator;
 

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.chaos.machines.FsyncDelay;
 import io.trireme.chaos.machines.Network;
-import io.trireme.chaos.machines.SkewedClock;
 import io.trireme.chaos.machines.StoreCluster;
+import io.trireme.chaos.targets.SkewedClock;
 
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;

@@ -1,5 +1,7 @@
 package io.trireme.chaos.faults;
 
+import io.trireme.chaos.disk.FileDamage;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

@@ -11,7 +11,7 @@ import io.trireme.chaos.cluster.ClusterState;
 import io.trireme.chaos.cluster.RunningCluster;
 import io.trireme.chaos.cluster.TriremeScript;
 import io.trireme.chaos.machines.FsyncDelay;
-import io.trireme.chaos.machines.Preload;
+import io.trireme.chaos.targets.Preload;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -27,6 +27,8 @@ public record Command(
         Path directory,
         Duration timeout) {
     private static final Path SETSID = Path.of("/usr/bin/setsid");
+    private static final String SYSTEM_PATH =
+            "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
     private static final int OUTPUT_BYTES_MAX = 64 * 1024;
     private static final int LINES_SHOWN = 3;
     private static final int CHARACTERS_SHOWN = 600;
@@ -123,5 +125,21 @@ public record Command(
             in.skipNBytes(Math.max(0, Files.size(file) - OUTPUT_BYTES_MAX));
             return new String(in.readNBytes(OUTPUT_BYTES_MAX), UTF_8);
         }
+    }
+
+    /**
+     * Runs a program of the system.
+     *
+     * @throws NotRunException if it fails
+     */
+    static void system(String... words) {
+        new Command(
+                        words[0],
+                        List.of(words),
+                        Map.of("PATH", SYSTEM_PATH),
+                        Path.of("").toAbsolutePath(),
+                        Duration.ofMinutes(1))
+                .run()
+                .requireSuccess();
     }
 }

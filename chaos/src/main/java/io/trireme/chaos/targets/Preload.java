@@ -1,4 +1,4 @@
-package io.trireme.chaos.machines;
+package io.trireme.chaos.targets;
 
 import java.nio.file.Path;
 import java.util.Collection;
@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  */
 public record Preload(Path library, String variable, Path file) {
     /** What a process with these libraries is started with. */
-    static Map<String, String> environment(Collection<Preload> preloads) {
+    public static Map<String, String> environment(Collection<Preload> preloads) {
         var environment = new TreeMap<String, String>();
         if (!preloads.isEmpty()) {
             // Separated as ld.so(8) says.

@@ -1,4 +1,4 @@
-package io.trireme.chaos.machines;
+package io.trireme.chaos.targets;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,8 +23,8 @@ public final class SkewedClock {
     }
 
     /** Makes one that is right so far. */
-    public static SkewedClock make(Path folder) throws IOException, InterruptedException {
-        Path library = PreloadedLibrary.make(folder, "clock_offset.c");
+    public static SkewedClock make(Path folder) throws IOException {
+        Path library = PreloadedLibrary.make(folder, SkewedClock.class, "clock_offset.c");
         var clock = new SkewedClock(library, folder.resolve("offset"));
         clock.set(Duration.ZERO);
         return clock;

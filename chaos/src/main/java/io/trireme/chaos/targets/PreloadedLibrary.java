@@ -1,4 +1,4 @@
-package io.trireme.chaos.machines;
+package io.trireme.chaos.targets;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -7,24 +7,23 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
 /** Shared libraries that stand before the C library's functions in a process; made by gcc. */
-final class PreloadedLibrary {
+public final class PreloadedLibrary {
     private PreloadedLibrary() {}
 
     /**
      * Makes one.
      *
-     * @param source a resource beside this class
+     * @param source a resource beside the owner
      * @return the library, in the folder
      */
-    static Path make(Path folder, String source) throws IOException, InterruptedException {
+    public static Path make(Path folder, Class<?> owner, String source) throws IOException {
         Files.createDirectories(folder);
         Path code = folder.resolve(source);
         Path library = folder.resolve(source.replace(".c", ".so"));
-        try (InputStream in = PreloadedLibrary.class.getResourceAsStream(source)) {
+        try (InputStream in = owner.getResourceAsStream(source)) {
             Files.copy(in, code, StandardCopyOption.REPLACE_EXISTING);
         }
-        Shell.run("gcc", "-shared", "-fPIC", "-O2", "-o", library.toString(), code.toString())
-                .requireSuccess();
+        Command.system("gcc", "-shared", "-fPIC", "-O2", "-o", library.toString(), code.toString());
         return library;
     }
 }

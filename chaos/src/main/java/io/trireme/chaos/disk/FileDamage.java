@@ -1,4 +1,4 @@
-package io.trireme.chaos.faults;
+package io.trireme.chaos.disk;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,7 +11,7 @@ import java.util.Comparator;
 import java.util.function.Predicate;
 
 /** What bad disks and crashes do to files; {@link #undo} gives the file back. */
-final class FileDamage {
+public final class FileDamage {
     private static final byte TORN_ENTRY_BYTES = 120;
 
     private final Path file;
@@ -23,17 +23,17 @@ final class FileDamage {
     }
 
     /** The youngest file below a folder whose name is as wanted. */
-    static Path youngest(Path folder, Predicate<String> name) throws IOException {
+    public static Path youngest(Path folder, Predicate<String> name) throws IOException {
         try (var files = Files.walk(folder)) {
             return files.filter(Files::isRegularFile)
                     .filter(file -> name.test(file.getFileName().toString()))
                     .max(Comparator.comparingLong(file -> file.toFile().lastModified()))
-                    .orElseThrow(() -> new AssertionError("no such file in " + folder));
+                    .orElseThrow(() -> new IOException("no such file in " + folder));
         }
     }
 
     /** Changes one bit in the middle of what was written of a file. */
-    static FileDamage flipBit(Path file) throws IOException {
+    public static FileDamage flipBit(Path file) throws IOException {
         byte[] whole = Files.readAllBytes(file);
         int written = written(whole);
         try (var open = FileChannel.open(file, StandardOpenOption.WRITE)) {
@@ -47,7 +47,7 @@ final class FileDamage {
      * Cuts off the second half of a file. It is made anew, since a table of the state and that of a
      * checkpoint may be one file under two names, of which only this one is to be torn.
      */
-    static FileDamage tear(Path file) throws IOException {
+    public static FileDamage tear(Path file) throws IOException {
         byte[] whole = Files.readAllBytes(file);
         Files.delete(file);
         Files.write(file, Arrays.copyOf(whole, whole.length / 2));
@@ -59,7 +59,7 @@ final class FileDamage {
      * while it was written: eight bytes of header, then entries of a size (seven bits a byte), that
      * many bytes and four of checksum, then zeros.
      */
-    static FileDamage beginEntry(Path log) throws IOException {
+    public static FileDamage beginEntry(Path log) throws IOException {
         byte[] whole = Files.readAllBytes(log);
         int end = 8;
         while (whole[end] != 0) {
@@ -89,7 +89,7 @@ final class FileDamage {
         return last;
     }
 
-    void undo() throws IOException {
+    public void undo() throws IOException {
         Files.write(file, whole);
     }
 }
