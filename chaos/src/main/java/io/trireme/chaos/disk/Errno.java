@@ -6,6 +6,7 @@ final class Errno extends RuntimeException {
     static final int EINTR = 4;
     static final int EIO = 5;
     static final int ENODEV = 19;
+    static final int ENOSPC = 28;
     static final int ENOSYS = 38;
     static final int ENOTEMPTY = 39;
     static final int ECONNABORTED = 103;

@@ -59,7 +59,11 @@ final class FuseMount implements Closeable {
     }
 
     private static void mount(Path directory, int device) {
-        String options = "fd=" + device + ",rootmode=40000,user_id=0,group_id=0";
+        // Without allow_other, a process of root with another group has no access.
+        String options =
+                "fd="
+                        + device
+                        + ",rootmode=40000,user_id=0,group_id=0,allow_other,default_permissions";
         try {
             call(MOUNT, "trireme-chaos", directory.toString(), "fuse", MS_NOSUID_NODEV, options);
         } catch (Errno e) {

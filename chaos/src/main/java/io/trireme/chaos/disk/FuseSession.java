@@ -6,9 +6,11 @@ import io.trireme.chaos.disk.DiskOperation.Kind;
 import io.trireme.chaos.disk.FileTree.Name;
 
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * The kernel's FUSE protocol ({@code linux/fuse.h}, version 7.31) on a {@link FileTree}. The kernel
@@ -48,6 +50,7 @@ final class FuseSession {
     private static final int DIRENT_BYTES = 24;
     private static final int FATTR_MODE = 1;
     private static final int FATTR_SIZE = 1 << 3;
+    private static final int FATTR_MTIME = 1 << 5;
     private static final int FOPEN_KEEP_CACHE = 1 << 1;
     private static final int BIG_WRITES = 1 << 5;
     private static final int INIT_EXT = 1 << 30;
@@ -65,10 +68,12 @@ final class FuseSession {
 
     private final FileTree tree;
     private final PowerSupply power;
+    private final Supplier<DiskCondition> condition;
     private final NodeIds nodes;
     private final Map<Long, List<String>> listings = new HashMap<>();
 
-    FuseSession(FileTree tree, PowerSupply power) {
+    FuseSession(FileTree tree, PowerSupply power, Supplier<DiskCondition> condition) {
+        this.condition = condition;
         this.tree = tree;
         this.power = power;
         this.nodes = new NodeIds(tree.root());
@@ -103,6 +108,11 @@ final class FuseSession {
 
     private void perform(int opcode, long unique, long id, ByteBuffer in, ByteBuffer out) {
         Inode inode = nodes.inode(id);
+        if (condition.get() == DiskCondition.UNREACHABLE
+                && opcode != RELEASE
+                && opcode != RELEASEDIR) {
+            throw new Errno(Errno.EIO);
+        }
         switch (opcode) {
             case INIT -> putInit(out);
             case STATFS -> putSpace(out);
@@ -131,6 +141,10 @@ final class FuseSession {
             case READ -> inode.content.read(in.getLong(8), in.getInt(16), out);
             case WRITE -> {
                 power.require(Kind.WRITE, inode.path());
+                if (in.getLong(8) + in.getInt(16) > inode.content.length()) {
+                    requireSpace();
+                }
+                inode.modified = Instant.now();
                 inode.content.write(in.getLong(8), in.position(WRITE_IN_BYTES));
                 out.putInt(in.getInt(16)).putInt(0);
             }
@@ -150,6 +164,9 @@ final class FuseSession {
             power.require(Kind.TRUNCATE, inode.path());
             inode.content.resize(in.getLong(16));
         }
+        if ((in.getInt(0) & FATTR_MTIME) != 0) {
+            inode.modified = Instant.ofEpochSecond(in.getLong(40), in.getInt(60));
+        }
         if ((in.getInt(0) & FATTR_MODE) != 0) {
             inode.mode = (inode.mode & Inode.TYPE_MASK) | in.getInt(68);
         }
@@ -157,8 +174,18 @@ final class FuseSession {
 
     private void link(Inode inode, Name name, ByteBuffer out) {
         power.require(Kind.CREATE, name.path());
+        requireSpace();
+        if (inode.links == 0) {
+            inode.modified = Instant.now();
+        }
         tree.link(name, inode);
         putEntry(inode, out);
+    }
+
+    private void requireSpace() {
+        if (condition.get() == DiskCondition.FULL) {
+            throw new Errno(Errno.ENOSPC);
+        }
     }
 
     private void unlink(Name name) {
@@ -210,8 +237,9 @@ final class FuseSession {
     }
 
     /** {@code fuse_kstatfs} */
-    private static void putSpace(ByteBuffer out) {
-        out.putLong(FREE_PAGES).putLong(FREE_PAGES).putLong(FREE_PAGES);
+    private void putSpace(ByteBuffer out) {
+        long free = condition.get() == DiskCondition.FULL ? 0 : FREE_PAGES;
+        out.putLong(FREE_PAGES).putLong(free).putLong(free);
         out.putLong(FREE_PAGES).putLong(FREE_PAGES);
         out.putInt(FileContent.PAGE_BYTES).putInt(255).putInt(FileContent.PAGE_BYTES);
         out.put(new byte[28]);
@@ -229,11 +257,13 @@ final class FuseSession {
         putAttributes(id, out);
     }
 
-    /** {@code fuse_attr}, with zeros for the times and the owner. */
+    /** {@code fuse_attr}, with zeros for the owner and for all times but that of the last write. */
     private void putAttributes(long id, ByteBuffer out) {
         Inode inode = nodes.inode(id);
         long length = inode.content.length();
-        out.putLong(id).putLong(length).putLong(Math.ceilDiv(length, 512)).put(new byte[36]);
+        out.putLong(id).putLong(length).putLong(Math.ceilDiv(length, 512));
+        out.putLong(0).putLong(inode.modified.getEpochSecond()).putLong(0);
+        out.putInt(0).putInt(inode.modified.getNano()).putInt(0);
         out.putInt(inode.mode).putInt(inode.isDirectory() ? 1 : inode.links).put(new byte[12]);
         out.putInt(FileContent.PAGE_BYTES).putInt(0);
     }

@@ -1,9 +1,10 @@
 package io.trireme.chaos.disk;
 
+import java.time.Instant;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** A file or a directory. Its mode is durable at once, and it has no owner or times. */
+/** A file or a directory. Its mode is durable at once, as is its time, and it has no owner. */
 final class Inode {
     static final int TYPE_MASK = 0170000;
     static final int DIRECTORY = 0040000;
@@ -13,6 +14,7 @@ final class Inode {
     final NavigableMap<String, Inode> syncedEntries = new TreeMap<>();
     int mode;
     int links;
+    Instant modified = Instant.EPOCH;
 
     /** The name that it was last given. The root has no parent. */
     private Inode parent;

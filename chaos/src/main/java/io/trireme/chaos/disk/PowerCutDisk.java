@@ -24,6 +24,7 @@ public final class PowerCutDisk implements Closeable {
     private final Path directory;
     private final FileTree tree = new FileTree();
     private volatile PowerSupply power;
+    private volatile DiskCondition condition = DiskCondition.WORKING;
 
     /** Null while the disk is not mounted. */
     private FuseMount mount;
@@ -41,11 +42,16 @@ public final class PowerCutDisk implements Closeable {
 
     private void powerOn() throws IOException {
         power = new PowerSupply();
-        mount = FuseMount.open(directory, new FuseSession(tree, power));
+        mount = FuseMount.open(directory, new FuseSession(tree, power, () -> condition));
     }
 
     public Path directory() {
         return directory;
+    }
+
+    /** Any thread may call this. */
+    public void set(DiskCondition next) {
+        condition = next;
     }
 
     /** Cuts the power now. Any thread may call this. */

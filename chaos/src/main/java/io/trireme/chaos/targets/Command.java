@@ -91,7 +91,8 @@ public record Command(
         }
     }
 
-    private Process start(Path output) throws IOException {
+    /** Starts the program, with its standard output and error in a file. */
+    public Process start(Path output) throws IOException {
         var line = new ArrayList<String>();
         if (Files.isExecutable(SETSID)) {
             line.addAll(List.of(SETSID.toString(), "--"));
@@ -119,7 +120,8 @@ public record Command(
         throw new NotRunException(name + " timed out after " + timeout.toSeconds() + " s");
     }
 
-    private static String tail(Path file) throws IOException {
+    /** The end of a program's output. */
+    public static String tail(Path file) throws IOException {
         // Not a channel: a pending interrupt would close it.
         try (var in = new FileInputStream(file.toFile())) {
             in.skipNBytes(Math.max(0, Files.size(file) - OUTPUT_BYTES_MAX));

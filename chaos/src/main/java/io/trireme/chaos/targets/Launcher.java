@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The {@code trireme} script of a checkout or a package. */
 public record Launcher(Path script) {
@@ -24,16 +26,28 @@ public record Launcher(Path script) {
      * @throws NotRunException if it cannot be started or times out
      */
     public Command.Exit run(Path cluster, String command, String... options) {
+        return command(
+                        Map.of(),
+                        command,
+                        Stream.concat(
+                                        Stream.of("--dir=" + cluster.toAbsolutePath()),
+                                        Stream.of(options))
+                                .toList())
+                .run();
+    }
+
+    /** A command that has not been started. */
+    public Command command(Map<String, String> variables, String command, List<String> options) {
         var arguments = new ArrayList<>(List.of(script.toString()));
         arguments.addAll(List.of(command.split(" ")));
-        arguments.add("--dir=" + cluster.toAbsolutePath());
-        arguments.addAll(List.of(options));
+        arguments.addAll(options);
+        var environment = new TreeMap<>(variables);
+        environment.put("TRIREME_NO_BUILD", "1");
         return new Command(
-                        "trireme " + command,
-                        arguments,
-                        Map.of("TRIREME_NO_BUILD", "1"),
-                        Path.of("").toAbsolutePath(),
-                        TIMEOUT)
-                .run();
+                "trireme " + command,
+                arguments,
+                environment,
+                Path.of("").toAbsolutePath(),
+                TIMEOUT);
     }
 }

@@ -4,7 +4,6 @@ import io.trireme.chaos.disk.DiskOperation;
 import io.trireme.chaos.disk.PowerCutDisk;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** The disks of a throw-away cluster: one for each server's directory, on one power supply. */
 final class LocalDisks {
@@ -25,7 +25,7 @@ final class LocalDisks {
     private final Path cluster;
     private final LocalProcesses processes;
     private final Map<String, PowerCutDisk> disks = new TreeMap<>();
-    private final Map<String, SyncDelay> delays = new TreeMap<>();
+    private final Map<String, SyncDelay> delays = new ConcurrentHashMap<>();
     private long seed;
     private boolean powered = true;
 
@@ -61,22 +61,14 @@ final class LocalDisks {
         for (String server : servers) {
             Path directory = cluster.resolve(server);
             Path original = Files.move(directory, cluster.resolveSibling(server));
-            disks.put(server, PowerCutDisk.mount(directory));
-            copyEntries(original, directory);
+            Directories.copy(original, mountEmpty(server).directory());
         }
     }
 
-    private static void copyEntries(Path from, Path to) throws IOException {
-        if (Files.isDirectory(from)) {
-            try (var entries = Files.newDirectoryStream(from)) {
-                for (Path entry : entries) {
-                    copyEntries(entry, Files.copy(entry, to.resolve(entry.getFileName())));
-                }
-            }
-        }
-        try (var channel = FileChannel.open(to)) {
-            channel.force(true);
-        }
+    /** Mounts a disk on the directory of a server that does not exist yet. */
+    PowerCutDisk mountEmpty(String server) throws IOException {
+        disks.put(server, PowerCutDisk.mount(cluster.resolve(server)));
+        return disks.get(server);
     }
 
     /** Delays each sync, and every other operation behind it. Returns when the first has begun. */
@@ -87,7 +79,7 @@ final class LocalDisks {
         }
     }
 
-    private SyncDelay holdSyncs(String server, Duration time) {
+    SyncDelay holdSyncs(String server, Duration time) {
         repair(server);
         var delay = new SyncDelay(time);
         delays.put(server, delay);

@@ -1,6 +1,7 @@
 package io.trireme.chaos.targets;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -57,6 +58,42 @@ record LocalProcesses(Path cluster) {
         Arrays.stream(names).forEach(this::awaitExit);
     }
 
+    /** Sends a signal, and returns false if the process does not run or has just exited. */
+    boolean trySignal(String signal, String name) {
+        Optional<ProcessHandle> process = find(name);
+        try {
+            signal(signal, name);
+            return true;
+        } catch (NotRunException e) {
+            if (process.filter(LocalProcesses::isRunning).isPresent()) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    /** Writes the pid file by which the commands find a process. */
+    void register(String name, ProcessHandle process) throws IOException {
+        Directories.write(
+                cluster.resolve("run").resolve(name + ".pid"),
+                process.pid()
+                        + " "
+                        + process.info().startInstant().map(Instant::toString).orElse(""));
+    }
+
+    /** A process's {@code cmdline} or {@code environ}; empty once it has exited. */
+    static List<String> read(ProcessHandle process, String file) {
+        try {
+            return List.of(
+                    new String(
+                                    Files.readAllBytes(Path.of("/proc/" + process.pid(), file)),
+                                    StandardCharsets.UTF_8)
+                            .split("\0"));
+        } catch (IOException _) {
+            return List.of();
+        }
+    }
+
     void awaitExit(String name) {
         long start = System.nanoTime();
         Optional<ProcessHandle> process = find(name);
@@ -69,7 +106,7 @@ record LocalProcesses(Path cluster) {
     }
 
     /** Sleeps, and leaves an interrupt pending. */
-    private static void pause(Duration time) {
+    static void pause(Duration time) {
         new CompletableFuture<Boolean>()
                 .completeOnTimeout(true, time.toMillis(), TimeUnit.MILLISECONDS)
                 .join();

@@ -27,7 +27,7 @@ public final class LocalTarget implements Target {
     static final String LAYOUT = "cluster.json";
 
     /** Every real node of {@code up} has this image. */
-    private static final String BUSYBOX = "localhost/trireme/busybox:1";
+    public static final String BUSYBOX = "localhost/trireme/busybox:1";
 
     private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(2);
     private static final List<Action> DISK_FAULTS =
@@ -315,7 +315,7 @@ public final class LocalTarget implements Target {
             launcher.run(directory, "up", "--join=" + server, Launcher.WAIT).requireSuccess();
             launcher.run(directory, "store member add", server).requireSuccess();
             retry("store member promote", server);
-            ScratchCluster.deleteTree(aside);
+            Directories.delete(aside);
         } catch (IOException e) {
             throw new NotRunException("cannot replace " + data + ": " + e.getMessage(), e);
         }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -57,14 +56,10 @@ public final class ScratchCluster {
         if (Files.exists(directory().resolve(LocalTarget.LAYOUT))) {
             trireme("down", "--delete").requireSuccess();
         }
-        deleteTree(root);
+        Directories.delete(root);
     }
 
-    static void deleteTree(Path directory) throws IOException {
-        try (var files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+    LocalDisks disks() {
+        return disks;
     }
 }

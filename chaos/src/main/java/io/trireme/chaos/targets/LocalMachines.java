@@ -1,0 +1,292 @@
+package io.trireme.chaos.targets;
+
+import io.trireme.chaos.disk.PowerCutDisk;
+import io.trireme.chaos.history.Endpoints;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+
+/**
+ * A throw-away cluster whose servers fail as separate machines do. It has its own network
+ * namespace, also without nodes, and a disk for its off-site archive. As in every local cluster,
+ * the servers share one {@code pki-dir}.
+ */
+public final class LocalMachines {
+    /** The directory of {@code machine.sh} and of the files that it reads. */
+    static final String PROPERTIES = "machines";
+
+    private static final String RELAY = "relay";
+    private static final Duration POLL = Duration.ofMillis(250);
+
+    private final Launcher launcher;
+    private final ScratchCluster scratch;
+    private final PowerCutDisk bucket;
+    private final List<LocalMachine> servers = new ArrayList<>();
+    private final Map<String, LocalService> agents = new TreeMap<>();
+    private final Map<String, LocalService> services = new ConcurrentHashMap<>();
+    private final FutureTask<Void> supervisor = new FutureTask<>(this::supervise);
+    private volatile boolean closed;
+
+    private LocalMachines(Launcher launcher, ScratchCluster scratch, PowerCutDisk bucket) {
+        this.launcher = launcher;
+        this.scratch = scratch;
+        this.bucket = bucket;
+    }
+
+    /**
+     * Starts a cluster that the cleanup deletes.
+     *
+     * @param settings as {@code key=value}
+     * @throws NotRunException if this machine cannot run it
+     */
+    public static LocalMachines start(
+            Launcher launcher, int servers, int nodes, List<String> settings, Cleanup cleanup)
+            throws IOException {
+        var scratch = ScratchCluster.create(launcher, cleanup);
+        Optional<String> missing = scratch.disks().needs();
+        if (missing.isPresent()) {
+            throw new NotRunException("this needs " + missing.get());
+        }
+        var bucket = PowerCutDisk.mount(scratch.file("bucket"));
+        cleanup.add("unmount " + bucket.directory(), bucket::close);
+        var cluster = new LocalMachines(launcher, scratch, bucket);
+        for (int number = 1; number <= servers; number++) {
+            cluster.servers.add(new LocalMachine(cluster, scratch.disks(), number));
+        }
+        cluster.up(nodes, settings);
+        cluster.startSupervisor(cleanup);
+        return cluster;
+    }
+
+    private void up(int nodes, List<String> settings) throws IOException {
+        Path script = file(PROPERTIES).resolve("bash");
+        try (var in = LocalMachines.class.getResourceAsStream("machine.sh")) {
+            Files.copy(in, script);
+        }
+        Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
+        if (!Files.isExecutable(script)) {
+            throw new NotRunException(
+                    "this needs a temporary directory that is not mounted with noexec");
+        }
+        var options =
+                new ArrayList<>(
+                        List.of(
+                                "--dir=" + directory(),
+                                "--runtime=containerd",
+                                "--port=0",
+                                "--servers=" + servers.size(),
+                                "--nodes=" + nodes,
+                                "--set=archive-url=" + bucket.directory(),
+                                Launcher.WAIT));
+        settings.forEach(setting -> options.add("--set=" + setting));
+        launcher.command(
+                        Map.of("PATH", script.getParent() + ":" + System.getenv("PATH")),
+                        "up",
+                        options)
+                .run()
+                .requireSuccess();
+    }
+
+    private void startSupervisor(Cleanup cleanup) throws IOException {
+        for (LocalMachine machine : servers) {
+            machine.readConfiguration();
+            services.put(machine.name(), machine.server());
+        }
+        ObjectNode layout = readLayout();
+        for (JsonNode node : layout.required("nodes")) {
+            List<String> line =
+                    LocalProcesses.read(processes().require(node.asString() + "-agent"), "cmdline");
+            agents.put(
+                    node.asString(),
+                    new LocalService(
+                            this,
+                            node.asString(),
+                            LocalService.Place.NODE,
+                            line.subList(line.indexOf("agent"), line.size())));
+        }
+        services.putAll(agents);
+        services.put(
+                RELAY,
+                new LocalService(
+                        this,
+                        RELAY,
+                        LocalService.Place.HOST,
+                        List.of(RELAY, "--dir=" + directory())));
+        Thread thread = Thread.ofPlatform().daemon().name("supervisor").start(supervisor);
+        cleanup.add(
+                "stop restarting the cluster's processes",
+                () -> {
+                    closed = true;
+                    thread.join();
+                    Undo _ = Undo.all(servers, LocalMachine::switchOff);
+                    // The cgroups are named after the first cluster id.
+                    writeLayout(layout);
+                });
+    }
+
+    private Void supervise() throws IOException, InterruptedException {
+        try (var file = FileChannel.open(directory().resolve("lock"), StandardOpenOption.WRITE)) {
+            while (!closed) {
+                try (var lock = file.tryLock()) {
+                    if (lock != null) {
+                        for (LocalService service : services.values()) {
+                            service.startIfDue();
+                        }
+                    }
+                }
+                Thread.sleep(POLL);
+            }
+        }
+        return null;
+    }
+
+    /**
+     * @throws NotRunException if processes are no longer restarted
+     */
+    public void requireSupervised() {
+        if (supervisor.state() == Future.State.FAILED) {
+            throw new NotRunException(
+                    "cannot start a process: " + supervisor.exceptionNow(),
+                    supervisor.exceptionNow());
+        }
+    }
+
+    public Path directory() {
+        return scratch.directory();
+    }
+
+    public Path pki() {
+        return directory().resolve("pki");
+    }
+
+    /** A path beside the cluster's directory, which is deleted with it. */
+    public Path file(String name) {
+        return scratch.file(name);
+    }
+
+    public PowerCutDisk bucket() {
+        return bucket;
+    }
+
+    public List<LocalMachine> servers() {
+        return List.copyOf(servers);
+    }
+
+    public List<LocalMachine> serversExcept(List<LocalMachine> some) {
+        return servers.stream().filter(machine -> !some.contains(machine)).toList();
+    }
+
+    /** By the names of their nodes. */
+    public Map<String, LocalService> agents() {
+        return Collections.unmodifiableMap(agents);
+    }
+
+    public Endpoints readEndpoints() throws IOException {
+        return scratch.target().endpoints();
+    }
+
+    /** The installed build. */
+    public Launcher launcher() throws IOException {
+        return findBuild("current").orElse(launcher);
+    }
+
+    /** The build that an upgrade is trying on a machine, or else the installed one. */
+    Launcher launcherOf(String machine) throws IOException {
+        return findBuild(machine).orElse(launcher());
+    }
+
+    private Optional<Launcher> findBuild(String link) throws IOException {
+        try {
+            return Optional.of(
+                    new Launcher(
+                            directory()
+                                    .resolve("builds")
+                                    .resolve(link)
+                                    .toRealPath()
+                                    .resolve("trireme")));
+        } catch (NoSuchFileException _) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Drops the connections between a server and some others. Clients and nodes still reach all of
+     * them.
+     */
+    public Undo partition(LocalMachine one, List<LocalMachine> others) {
+        var filter = new PeerFilter(processes());
+        for (LocalMachine other : others) {
+            filter.cut(one, other);
+            filter.cut(other, one);
+        }
+        return filter::clear;
+    }
+
+    /** Runs a further server in the cluster's network, under the name of its directory. */
+    public LocalService startServer(Path directory, ObjectNode configuration) throws IOException {
+        Path file =
+                Files.writeString(
+                        directory.resolve("server.yaml"), LocalMachine.yaml(configuration));
+        String name = directory.getFileName().toString();
+        services.put(
+                name,
+                new LocalService(
+                        this,
+                        name,
+                        LocalService.Place.NETWORK,
+                        List.of("server", "--config", file.toString())));
+        return services.get(name);
+    }
+
+    public String clusterId() throws IOException {
+        return readLayout().required("clusterId").asString();
+    }
+
+    /** Tells the commands and the relay of a server's new address or cluster id. */
+    public void follow(LocalMachine machine) throws IOException {
+        machine.readConfiguration();
+        ObjectNode layout = readLayout();
+        layout.set("clusterId", machine.configuration().required("cluster-id"));
+        var entry = (ObjectNode) layout.required("servers").required(servers.indexOf(machine));
+        JsonNode before = entry.deepCopy();
+        entry.put("raft", machine.peer().getAuthority())
+                .put("etcd", machine.address("etcd-bind").getAuthority());
+        writeLayout(layout);
+        if (!entry.equals(before)) {
+            services.get(RELAY).stop("KILL").close();
+        }
+    }
+
+    private ObjectNode readLayout() throws IOException {
+        return (ObjectNode)
+                JsonMapper.shared()
+                        .readTree(Files.readString(directory().resolve(LocalTarget.LAYOUT)));
+    }
+
+    private void writeLayout(ObjectNode layout) throws IOException {
+        Directories.write(directory().resolve(LocalTarget.LAYOUT), layout.toPrettyString());
+    }
+
+    private LocalProcesses processes() {
+        return new LocalProcesses(directory());
+    }
+}
