@@ -9,6 +9,7 @@ import io.trireme.chaos.history.WriterHistory;
 import io.trireme.client.ApiClient;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -47,11 +48,13 @@ public final class FencedWriter {
     }
 
     /** Creates the writer, which may run on any of these nodes. The ledger must be ready. */
-    public void createWriter(List<String> nodes) throws IOException, InterruptedException {
+    public void createWriter(List<String> nodes, Duration gracePeriod)
+            throws IOException, InterruptedException {
         String address =
                 api.get().resource(Pod.class).require(namespace, "ledger").getStatus().getPodIP();
         StatefulSet writer = manifests.manifest("writer.yaml", StatefulSet.class);
         PodSpec pod = writer.getSpec().getTemplate().getSpec();
+        pod.setTerminationGracePeriodSeconds(gracePeriod.toSeconds());
         manifests.setProgram(pod, "writer.sh");
         pod.getContainers()
                 .getFirst()

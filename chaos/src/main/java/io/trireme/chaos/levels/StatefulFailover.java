@@ -86,7 +86,7 @@ final class StatefulFailover implements Scenario {
                         writer.isLedgerReady()
                                 ? Optional.empty()
                                 : Optional.of("the ledger's pod is not ready"));
-        writer.createWriter(nodes);
+        writer.createWriter(nodes, Duration.ofSeconds(2));
         requireBefore(() -> findMissingWrites(writer, 1, WRITES_MIN));
 
         String server = servers.get(PodStates.node(writer.findPod().orElseThrow()));

@@ -43,4 +43,13 @@ public interface LifeCluster {
 
     /** Copies the logs of all processes and commands into a directory. */
     void copyLogs(Path target) throws IOException;
+
+    /**
+     * Does what the messages and the manual tell an administrator, until all servers are ready
+     * voters and no operation is active.
+     *
+     * @param context of any step of the round
+     * @throws IOException if the cluster is stuck
+     */
+    void heal(StepContext context) throws IOException, InterruptedException;
 }

@@ -112,7 +112,7 @@ public final class LocalMachine {
     }
 
     /** The commands edit a configuration only if each key begins a line. */
-    static String yaml(JsonNode mapping) {
+    public static String yaml(JsonNode mapping) {
         return mapping.propertyStream()
                 .map(
                         entry ->
@@ -188,13 +188,18 @@ public final class LocalMachine {
      */
     public Undo switchOff() throws IOException {
         countOutage(1);
-        processes.find(name + "-operation").ifPresent(ProcessHandle::destroyForcibly);
-        Undo stop = server.stop("KILL");
+        Undo stop = stopServer();
         return () -> {
             try (stop) {
                 countOutage(-1);
             }
         };
+    }
+
+    /** Kills the server and the runner of its tasks, and leaves the machine on for commands. */
+    public Undo stopServer() {
+        processes.find(name + "-operation").ifPresent(ProcessHandle::destroyForcibly);
+        return server.stop("KILL");
     }
 
     private void countOutage(int change) throws IOException {

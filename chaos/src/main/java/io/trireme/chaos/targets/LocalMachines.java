@@ -241,12 +241,29 @@ public final class LocalMachines {
         return filter::clear;
     }
 
-    /** Runs a further server in the cluster's network, under the name of its directory. */
-    public LocalService startServer(Path directory, ObjectNode configuration) throws IOException {
-        Path file =
-                Files.writeString(
-                        directory.resolve("server.yaml"), LocalMachine.yaml(configuration));
-        String name = directory.getFileName().toString();
+    /** The same command in the servers' network. */
+    public Command inNetwork(Command command) {
+        var line =
+                new ArrayList<>(
+                        List.of(
+                                "nsenter",
+                                "--net",
+                                "--target=" + processes().require(PeerFilter.NETWORK).pid()));
+        line.addAll(command.arguments());
+        return new Command(
+                command.name(),
+                line,
+                command.environment(),
+                command.directory(),
+                command.timeout());
+    }
+
+    /**
+     * Runs a further server in the cluster's network, under the name of its configuration's
+     * directory.
+     */
+    public LocalService startServer(Path file) {
+        String name = file.getParent().getFileName().toString();
         services.put(
                 name,
                 new LocalService(
@@ -255,6 +272,17 @@ public final class LocalMachines {
                         LocalService.Place.NETWORK,
                         List.of("server", "--config", file.toString())));
         return services.get(name);
+    }
+
+    /** Lists the present addresses of all servers in a configuration. */
+    public ObjectNode withAllMembers(ObjectNode configuration) {
+        ObjectNode peers = configuration.putObject("members");
+        ObjectNode etcd = configuration.putObject("etcd-members");
+        for (LocalMachine machine : servers) {
+            peers.put(machine.name(), machine.peer().getAuthority());
+            etcd.put(machine.name(), machine.address("etcd-bind").getAuthority());
+        }
+        return configuration;
     }
 
     public String clusterId() throws IOException {

@@ -30,7 +30,7 @@ public final class ScratchCluster {
         return root.resolve(name);
     }
 
-    Path directory() {
+    public Path directory() {
         return root.resolve("cluster");
     }
 

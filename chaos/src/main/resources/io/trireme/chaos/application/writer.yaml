@@ -1,4 +1,4 @@
-# The namespace, image, command and nodes are set when the scenario runs.
+# The namespace, image, command, grace period and nodes are set when the scenario runs.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -12,7 +12,6 @@ spec:
       annotations: {trireme.io/failover: fenced}
     spec:
       automountServiceAccountToken: false
-      terminationGracePeriodSeconds: 2
       securityContext: {runAsNonRoot: true, runAsUser: 65534, seccompProfile: {type: RuntimeDefault}}
       affinity:
         nodeAffinity:

@@ -1,0 +1,62 @@
+package io.trireme.chaos.life.steps;
+
+import io.trireme.chaos.life.Step;
+import io.trireme.chaos.life.StepContext;
+import io.trireme.chaos.life.plan.StepType;
+import io.trireme.chaos.life.plan.StepTypes;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+
+/** A store that is filled to its quota, until the administrator deletes what fills it. */
+record FullQuota(Site site) implements Step {
+    /** The smallest quota, so that little data fills it. */
+    static final String SETTING = "quota-backend-bytes=16MiB";
+
+    private static final String NAMESPACE = "filler";
+    private static final String PATH = "/api/v1/namespaces/" + NAMESPACE + "/configmaps";
+    private static final int OBJECT_BYTES = 900_000;
+    private static final int INSUFFICIENT_STORAGE = 507;
+
+    @Override
+    public StepType type() {
+        return StepTypes.QUOTA_FULL;
+    }
+
+    @Override
+    public void prepare(StepContext context) throws IOException, InterruptedException {
+        site.api().createNamespace(NAMESPACE);
+    }
+
+    @Override
+    public void run(StepContext context) throws IOException, InterruptedException {
+        // A restore or a revert may bring the objects back.
+        site.chores().add(this::free);
+        if (Retries.attempt(context, Duration.ofSeconds(40), this::fill)) {
+            context.begin();
+            context.hold();
+        }
+        Retries.attempt(context, Retries.PATIENCE, this::free);
+    }
+
+    private void fill() throws IOException, InterruptedException {
+        int bytes = OBJECT_BYTES;
+        while (bytes > 0) {
+            var object =
+                    Map.of(
+                            "metadata",
+                            Map.of("generateName", "filler-"),
+                            "data",
+                            Map.of("value", "x".repeat(bytes)));
+            if (site.api().send("POST", PATH, object, INSUFFICIENT_STORAGE)
+                    == INSUFFICIENT_STORAGE) {
+                bytes /= 8;
+            }
+        }
+    }
+
+    private void free() throws IOException, InterruptedException {
+        site.api().send("DELETE", PATH, Map.of());
+    }
+}

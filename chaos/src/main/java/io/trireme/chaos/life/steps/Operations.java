@@ -1,0 +1,87 @@
+package io.trireme.chaos.life.steps;
+
+import io.trireme.chaos.life.StepContext;
+import io.trireme.chaos.scenario.ScenarioFailure;
+import io.trireme.chaos.targets.Command;
+
+import tools.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** The commands that start an operation, which the cluster then carries out by itself. */
+record Operations(Site site, Terminal terminal) {
+    static final Duration TIMEOUT = Duration.ofMinutes(8);
+
+    static Operations ofStep(Site site, StepContext context) {
+        return new Operations(site, site.stepTerminal(context));
+    }
+
+    Command.Exit start(String words, String... paths) throws IOException, InterruptedException {
+        return terminal.type(
+                words
+                        + " --yes --no-wait"
+                        + (site.cluster().servers().size() < 3 ? " --allow-downtime" : ""),
+                paths);
+    }
+
+    /** Starts an operation and follows it. One may be running even if the command has failed. */
+    void run(String words, String... paths) throws IOException, InterruptedException {
+        if (start(words, paths).code() != 0 && terminal.slip().isEmpty()) {
+            terminal.context().end();
+            return;
+        }
+        follow(_ -> false);
+    }
+
+    /** Runs an operation that no fault disturbs, so that it must finish. */
+    void complete(String words, String... paths) throws IOException, InterruptedException {
+        Retries.require(() -> Terminal.requireSuccess(start(words, paths)));
+        follow(_ -> false);
+        Retries.require(
+                () -> {
+                    JsonNode operation = site.api().lastOperation();
+                    if (!operation.at("/progress/phase").asString("").equals("FINISHED")) {
+                        throw new ScenarioFailure(
+                                "an operation without faults did not finish: " + operation);
+                    }
+                });
+    }
+
+    /** Waits until the operation ends, needs the administrator, or has come far enough. */
+    void follow(Predicate<JsonNode> farEnough) throws IOException, InterruptedException {
+        Retries.require(
+                TIMEOUT,
+                () -> {
+                    if (site.cluster().servers().stream()
+                            .noneMatch(machine -> machine.server().hasGivenUp())) {
+                        Optional<JsonNode> going =
+                                site.api()
+                                        .findActiveOperation()
+                                        .filter(farEnough.or(Operations::isPaused).negate());
+                        if (going.isPresent()) {
+                            throw new IOException("the operation does not end: " + going.get());
+                        }
+                        JsonNode progress = site.api().lastOperation().path("progress");
+                        terminal.context()
+                                .log(
+                                        "the last operation is "
+                                                + (progress.path("phase")
+                                                                        .asString("missing")
+                                                                        .toLowerCase(Locale.ROOT)
+                                                                + " "
+                                                                + progress.path("cause")
+                                                                        .asString(""))
+                                                        .strip()
+                                                        .replaceAll("\\s+", " "));
+                    }
+                });
+    }
+
+    static boolean isPaused(JsonNode operation) {
+        return operation.at("/progress/paused").asBoolean(false);
+    }
+}

@@ -1,0 +1,62 @@
+package io.trireme.chaos.life.steps;
+
+import io.trireme.chaos.life.StepContext;
+import io.trireme.chaos.life.check.Observation.LossReport;
+import io.trireme.chaos.life.check.Observation.PossibleLoss;
+import io.trireme.chaos.targets.Command;
+import io.trireme.chaos.targets.LocalMachine;
+
+import tools.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * The latest time before which every write is known to be on all servers and off site. A restore or
+ * a recovery must keep those writes.
+ */
+final class SafePoint {
+    private volatile Duration time = Duration.ZERO;
+
+    /** Waits until the present is such a time. No fault may be in effect. */
+    void advance(Site site, StepContext context) throws IOException, InterruptedException {
+        Duration now = context.now();
+        Instant wallClock = Instant.now();
+        for (LocalMachine machine : site.cluster().servers()) {
+            if (!Members.isJoining(machine)) {
+                // A linearizable read returns once the server has applied all earlier writes.
+                Retries.require(() -> site.api().get(machine, "/api/v1/namespaces/default"));
+            }
+        }
+        Retries.require(
+                () ->
+                        Retries.expect(
+                                isOffSite(site, wallClock),
+                                "the changes until "
+                                        + wallClock
+                                        + " do not reach the off-site archive"));
+        site.keys().collect();
+        time = now;
+    }
+
+    private static boolean isOffSite(Site site, Instant time)
+            throws IOException, InterruptedException {
+        for (LocalMachine machine : site.cluster().servers()) {
+            if (!Members.isJoining(machine)) {
+                JsonNode newest =
+                        site.api().get(machine, "/trireme/v1/archive").at("/offSite/newest");
+                if (newest.isString() && Instant.parse(newest.asString()).isAfter(time)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Tells the checker that a command has abandoned the later writes. */
+    void abandonLaterWrites(StepContext context, Command.Exit command) {
+        context.observe(new PossibleLoss(command.name(), time, context.now()));
+        context.observe(new LossReport(context.now(), command.describe()));
+    }
+}

@@ -1,0 +1,168 @@
+package io.trireme.chaos.life.steps;
+
+import io.trireme.chaos.life.StepContext;
+import io.trireme.chaos.scenario.ScenarioFailure;
+import io.trireme.chaos.targets.Command;
+import io.trireme.chaos.targets.LocalMachine;
+import io.trireme.chaos.targets.LocalMachines;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The administrator's terminal. It runs the build that the cluster has installed, and keeps each
+ * command's output with the cluster's logs.
+ *
+ * @param onOutput runs when a command first prints something, and so has got past the start of its
+ *     JVM
+ */
+record Terminal(
+        LocalMachines cluster, StepContext context, Runnable onOutput, Optional<Slip> slip) {
+    private static final Duration POLL = Duration.ofMillis(20);
+
+    /** An accident in typing a command. */
+    interface Slip {
+        Command.Exit type(Line line) throws IOException, InterruptedException;
+    }
+
+    /** A command line that can be entered several times. */
+    interface Line {
+        Running enter() throws IOException, InterruptedException;
+    }
+
+    /** A command that has been entered. */
+    record Running(
+            Terminal terminal, Command command, Process process, Path output, long startNanos) {
+        /** Returns when the command has printed something, or has ended. */
+        void awaitOutput() throws IOException, InterruptedException {
+            while (Files.size(output) == 0 && !process.waitFor(POLL)) {
+                requireInTime();
+            }
+            if (Files.size(output) > 0) {
+                terminal.onOutput.run();
+            }
+        }
+
+        Command.Exit await() throws IOException, InterruptedException {
+            try {
+                awaitOutput();
+                while (!process.waitFor(POLL)) {
+                    requireInTime();
+                }
+            } finally {
+                process.destroyForcibly();
+            }
+            var exit = new Command.Exit(command.name(), process.exitValue(), Command.tail(output));
+            terminal.context.log(exit.code() == 0 ? exit.name() : exit.describe());
+            Files.writeString(
+                    terminal.cluster.directory().resolve("logs/commands.log"),
+                    "%s exit %d: %s%n%s%n"
+                            .formatted(
+                                    Instant.now(),
+                                    exit.code(),
+                                    String.join(" ", command.arguments()),
+                                    exit.output()),
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.APPEND);
+            Files.delete(output);
+            return exit;
+        }
+
+        private void requireInTime() {
+            if (System.nanoTime() - startNanos > command.timeout().toNanos()) {
+                process.destroyForcibly();
+                throw new ScenarioFailure(command.name() + " hangs");
+            }
+        }
+    }
+
+    /**
+     * Types a command for the whole cluster.
+     *
+     * @param words separated by single spaces
+     * @param paths further arguments, which may contain spaces
+     */
+    Command.Exit type(String words, String... paths) throws IOException, InterruptedException {
+        return typeHere(command(words, paths, "--dir=" + cluster.directory()));
+    }
+
+    Command.Exit typeWithoutCluster(String words, String... paths)
+            throws IOException, InterruptedException {
+        return typeHere(cluster.launcher().command(Map.of(), words, List.of(paths)));
+    }
+
+    private Command.Exit typeHere(Command command) throws IOException, InterruptedException {
+        return type(
+                () -> {
+                    Path output = newOutput();
+                    return new Running(
+                            this, command, command.start(output), output, System.nanoTime());
+                });
+    }
+
+    /** Types a command on one machine, with its configuration. */
+    Command.Exit typeOn(LocalMachine machine, String words, String... paths)
+            throws IOException, InterruptedException {
+        Command command =
+                cluster.inNetwork(command(words, paths, "--config=" + machine.configurationFile()));
+        return type(
+                () -> {
+                    Path output = newOutput();
+                    Process process =
+                            machine.start(command, output)
+                                    .orElseThrow(() -> new IOException(machine + " is off"));
+                    return new Running(this, command, process, output, System.nanoTime());
+                });
+    }
+
+    /** Types a command that must succeed. */
+    void require(String words, String... paths) throws IOException, InterruptedException {
+        requireSuccess(type(words, paths));
+    }
+
+    static void requireSuccess(Command.Exit exit) throws IOException {
+        Retries.expect(exit.code() == 0, exit.describe());
+    }
+
+    /**
+     * Whether the installed build has the commands that came after 0.3.0. Its version number does
+     * not tell until the next release.
+     */
+    boolean hasRecoveryCommands() throws IOException {
+        return cluster.launcher()
+                .command(Map.of(), "secrets", List.of("--help"))
+                .run()
+                .requireSuccess()
+                .output()
+                .contains("rotate-recovery-key");
+    }
+
+    private Command.Exit type(Line line) throws IOException, InterruptedException {
+        Command.Exit exit = slip.isPresent() ? slip.get().type(line) : line.enter().await();
+        // A wrong command line or a stack trace is no refusal.
+        if (exit.code() == 2 || exit.output().contains("\n\tat picocli.")) {
+            throw new ScenarioFailure(exit.name() + " failed: " + exit.output());
+        }
+        return exit;
+    }
+
+    private Command command(String words, String[] paths, String target) throws IOException {
+        return cluster.launcher()
+                .command(
+                        Map.of(),
+                        words,
+                        Stream.concat(Stream.of(paths), Stream.of(target)).toList());
+    }
+
+    private Path newOutput() throws IOException {
+        return Files.createTempFile(cluster.directory().getParent(), "command-", ".out");
+    }
+}
