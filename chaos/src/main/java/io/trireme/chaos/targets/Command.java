@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * A program to run, without input or terminal. It runs in a session of its own, so Ctrl-C does not
@@ -143,5 +144,10 @@ public record Command(
                         Duration.ofMinutes(1))
                 .run()
                 .requireSuccess();
+    }
+
+    static boolean isInstalled(String program) {
+        return Stream.of(SYSTEM_PATH.split(":"))
+                .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
     }
 }

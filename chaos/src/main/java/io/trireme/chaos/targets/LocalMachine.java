@@ -30,8 +30,9 @@ public final class LocalMachine {
     private final int group;
     private final Path properties;
     private final LocalDisks disks;
-    private final PowerCutDisk disk;
-    private final SkewedClock clock;
+    private final Path directory;
+    private final Optional<PowerCutDisk> disk;
+    private final Optional<SkewedClock> clock;
     private final LocalProcesses processes;
     private final LocalService server;
 
@@ -52,8 +53,12 @@ public final class LocalMachine {
         this.group = FIRST_GROUP + number;
         this.properties = cluster.file(LocalMachines.PROPERTIES).resolve(name);
         this.disks = disks;
-        this.disk = disks.mountEmpty(name);
-        this.clock = SkewedClock.make(properties);
+        this.directory = cluster.directory().resolve(name);
+        this.disk = cluster.isIsolated() ? Optional.of(disks.mountEmpty(name)) : Optional.empty();
+        this.clock =
+                SkewedClock.needs().isEmpty()
+                        ? Optional.of(SkewedClock.make(properties))
+                        : Optional.empty();
         this.processes = new LocalProcesses(cluster.directory());
         this.server =
                 new LocalService(
@@ -61,7 +66,10 @@ public final class LocalMachine {
                         name,
                         LocalService.Place.NETWORK,
                         List.of("server", "--config", configurationFile().toString()));
-        Files.writeString(properties.resolve("group"), group + "\n");
+        Files.createDirectories(properties);
+        if (cluster.isIsolated()) {
+            Files.writeString(properties.resolve("group"), group + "\n");
+        }
     }
 
     public String name() {
@@ -77,7 +85,7 @@ public final class LocalMachine {
     }
 
     public Path directory() {
-        return disk.directory();
+        return directory;
     }
 
     public Path data() {
@@ -219,7 +227,7 @@ public final class LocalMachine {
 
     /** Keeps a seeded subset of what was not synced. The machine must be off. */
     public void loseUnsyncedWrites(long seed) throws IOException {
-        withFiles(() -> disk.restore(seed));
+        withFiles(() -> disk.orElseThrow().restore(seed));
     }
 
     public Undo slowDisk() {
@@ -228,13 +236,13 @@ public final class LocalMachine {
     }
 
     public Undo fillDisk() {
-        disk.set(DiskCondition.FULL);
-        return () -> disk.set(DiskCondition.WORKING);
+        disk.orElseThrow().set(DiskCondition.FULL);
+        return () -> disk.orElseThrow().set(DiskCondition.WORKING);
     }
 
     public Undo stepClock(Duration ahead) throws IOException {
-        clock.set(ahead);
-        return () -> clock.set(Duration.ZERO);
+        clock.orElseThrow().set(ahead);
+        return () -> clock.orElseThrow().set(Duration.ZERO);
     }
 
     @Override

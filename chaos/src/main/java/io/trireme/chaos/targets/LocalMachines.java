@@ -1,5 +1,6 @@
 package io.trireme.chaos.targets;
 
+import io.trireme.chaos.disk.DiskCondition;
 import io.trireme.chaos.disk.PowerCutDisk;
 import io.trireme.chaos.history.Endpoints;
 
@@ -34,19 +35,21 @@ public final class LocalMachines {
     /** The directory of {@code machine.sh} and of the files that it reads. */
     static final String PROPERTIES = "machines";
 
+    private static final String BUCKET = "bucket";
     private static final String RELAY = "relay";
     private static final Duration POLL = Duration.ofMillis(250);
 
     private final Launcher launcher;
     private final ScratchCluster scratch;
-    private final PowerCutDisk bucket;
+    private final Optional<PowerCutDisk> bucket;
     private final List<LocalMachine> servers = new ArrayList<>();
     private final Map<String, LocalService> agents = new TreeMap<>();
     private final Map<String, LocalService> services = new ConcurrentHashMap<>();
     private final FutureTask<Void> supervisor = new FutureTask<>(this::supervise);
     private volatile boolean closed;
 
-    private LocalMachines(Launcher launcher, ScratchCluster scratch, PowerCutDisk bucket) {
+    private LocalMachines(
+            Launcher launcher, ScratchCluster scratch, Optional<PowerCutDisk> bucket) {
         this.launcher = launcher;
         this.scratch = scratch;
         this.bucket = bucket;
@@ -61,13 +64,18 @@ public final class LocalMachines {
     public static LocalMachines start(
             Launcher launcher, int servers, int nodes, List<String> settings, Cleanup cleanup)
             throws IOException {
-        var scratch = ScratchCluster.create(launcher, cleanup);
-        Optional<String> missing = scratch.disks().needs();
-        if (missing.isPresent()) {
-            throw new NotRunException("this needs " + missing.get());
+        if (!System.getProperty("os.name").equals("Linux")) {
+            throw new NotRunException("this needs Linux");
         }
-        var bucket = PowerCutDisk.mount(scratch.file("bucket"));
-        cleanup.add("unmount " + bucket.directory(), bucket::close);
+        var scratch = ScratchCluster.create(launcher, cleanup);
+        Path archive = Files.createDirectory(scratch.file(BUCKET));
+        Optional<String> missing = scratch.disks().needs();
+        if (missing.isPresent() && nodes > 0) {
+            throw new NotRunException("real nodes need " + missing.get());
+        }
+        Optional<PowerCutDisk> bucket =
+                missing.isEmpty() ? Optional.of(PowerCutDisk.mount(archive)) : Optional.empty();
+        bucket.ifPresent(disk -> cleanup.add("unmount " + archive, disk::close));
         var cluster = new LocalMachines(launcher, scratch, bucket);
         for (int number = 1; number <= servers; number++) {
             cluster.servers.add(new LocalMachine(cluster, scratch.disks(), number));
@@ -91,11 +99,11 @@ public final class LocalMachines {
                 new ArrayList<>(
                         List.of(
                                 "--dir=" + directory(),
-                                "--runtime=containerd",
+                                isIsolated() ? "--runtime=containerd" : "--runtime=hollow",
                                 "--port=0",
                                 "--servers=" + servers.size(),
                                 "--nodes=" + nodes,
-                                "--set=archive-url=" + bucket.directory(),
+                                "--set=archive-url=" + bucket(),
                                 Launcher.WAIT));
         settings.forEach(setting -> options.add("--set=" + setting));
         launcher.command(
@@ -124,13 +132,15 @@ public final class LocalMachines {
                             line.subList(line.indexOf("agent"), line.size())));
         }
         services.putAll(agents);
-        services.put(
-                RELAY,
-                new LocalService(
-                        this,
-                        RELAY,
-                        LocalService.Place.HOST,
-                        List.of(RELAY, "--dir=" + directory())));
+        if (isIsolated()) {
+            services.put(
+                    RELAY,
+                    new LocalService(
+                            this,
+                            RELAY,
+                            LocalService.Place.HOST,
+                            List.of(RELAY, "--dir=" + directory())));
+        }
         Thread thread = Thread.ofPlatform().daemon().name("supervisor").start(supervisor);
         cleanup.add(
                 "stop restarting the cluster's processes",
@@ -183,8 +193,23 @@ public final class LocalMachines {
         return scratch.file(name);
     }
 
-    public PowerCutDisk bucket() {
-        return bucket;
+    /** Whether the cluster has its own disks and network. */
+    boolean isIsolated() {
+        return bucket.isPresent();
+    }
+
+    /** What is missing for faults of disks and of the network. */
+    public Optional<String> isolationNeeds() {
+        return isIsolated() ? Optional.empty() : Optional.of("root and /dev/fuse");
+    }
+
+    public Path bucket() {
+        return file(BUCKET);
+    }
+
+    public Undo failBucket(DiskCondition condition) {
+        bucket.orElseThrow().set(condition);
+        return () -> bucket.orElseThrow().set(DiskCondition.WORKING);
     }
 
     public List<LocalMachine> servers() {
@@ -243,6 +268,9 @@ public final class LocalMachines {
 
     /** The same command in the servers' network. */
     public Command inNetwork(Command command) {
+        if (!isIsolated()) {
+            return command;
+        }
         var line =
                 new ArrayList<>(
                         List.of(

@@ -135,25 +135,11 @@ public final class LocalService {
 
     private ProcessBuilder builder() throws IOException {
         ProcessHandle neighbour =
-                processes.require(
-                        place == Place.NODE ? machine + "-containerd" : PeerFilter.NETWORK);
-        String pid = Long.toString(neighbour.pid());
-        var line =
-                new ArrayList<>(
-                        List.of(
-                                "setsid",
-                                "sh",
-                                "-c",
-                                JOIN_CGROUPS,
-                                "sh",
-                                pid,
-                                cluster.directory().resolve("run/cgroups").toString()));
-        line.addAll(
-                switch (place) {
-                    case HOST -> List.of();
-                    case NETWORK -> List.of("nsenter", "--target", pid, "--net");
-                    case NODE -> List.of("nsenter", "--target", pid, "--all", "setsid", "--fork");
-                });
+                processes.require(place == Place.NODE ? machine + "-containerd" : "balancer");
+        var line = new ArrayList<>(List.of("setsid"));
+        if (cluster.isIsolated()) {
+            line.addAll(enter(Long.toString(neighbour.pid())));
+        }
         line.add(cluster.launcherOf(machine).script().toString());
         line.addAll(arguments);
         var builder = new ProcessBuilder(line);
@@ -166,6 +152,26 @@ public final class LocalService {
         return builder.redirectInput(new File("/dev/null"))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log(".out").toFile()));
+    }
+
+    /** The programs that lead into the cgroups and namespaces of a process. */
+    private List<String> enter(String pid) {
+        var line =
+                new ArrayList<>(
+                        List.of(
+                                "sh",
+                                "-c",
+                                JOIN_CGROUPS,
+                                "sh",
+                                pid,
+                                cluster.directory().resolve("run/cgroups").toString()));
+        line.addAll(
+                switch (place) {
+                    case HOST -> List.of();
+                    case NETWORK -> List.of("nsenter", "--target", pid, "--net");
+                    case NODE -> List.of("nsenter", "--target", pid, "--all", "setsid", "--fork");
+                });
+        return line;
     }
 
     /** An agent becomes a child of its node's init. */

@@ -7,6 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * A wall clock of one process that can be set while it runs ({@code clock_offset.c}); the monotonic
@@ -20,6 +21,10 @@ public final class SkewedClock {
     private SkewedClock(Path library, Path offset) {
         this.library = library;
         this.offset = offset;
+    }
+
+    public static Optional<String> needs() {
+        return Command.isInstalled("gcc") ? Optional.empty() : Optional.of("gcc");
     }
 
     /** Makes one that is right so far. */

@@ -9,14 +9,15 @@ case "${2:-} ${3:-}" in
   'operation run-tasks') name=${5#--machine=} ;;
   *) exec "$bash" "$@" ;;
 esac
-[ -d "$machines/$name" ] || exec setpriv --regid 0 --keep-groups "$bash" "$@"
 if [ -e "$machines/$name/off" ]; then
   echo "trireme: the machine is off" >&2
   exit 1
 fi
-# The packet filter tells the machines' sockets apart by their group.
-read -r group <"$machines/$name/group"
 if [ -e "$machines/$name/offset" ]; then
   export LD_PRELOAD="$machines/$name/clock_offset.so" TRIREME_TEST_CLOCK_OFFSET="$machines/$name/offset"
 fi
+[ -e "$machines/server-1/group" ] || exec "$bash" "$@"
+# The packet filter tells the servers' sockets apart by their group.
+group=0
+[ ! -d "$machines/$name" ] || read -r group <"$machines/$name/group"
 exec setpriv --regid "$group" --keep-groups "$bash" "$@"

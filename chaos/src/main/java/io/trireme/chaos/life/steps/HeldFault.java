@@ -6,14 +6,17 @@ import io.trireme.chaos.life.StepContext;
 import io.trireme.chaos.life.plan.StepType;
 import io.trireme.chaos.life.plan.StepTypes;
 import io.trireme.chaos.targets.LocalMachine;
+import io.trireme.chaos.targets.SkewedClock;
 import io.trireme.chaos.targets.Undo;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** A fault that is caused, lasts for its planned length, and is undone. */
-record HeldFault(StepType type, Undo.Change<StepContext> cause) implements Step {
+record HeldFault(StepType type, Optional<String> needs, Undo.Change<StepContext> cause)
+        implements Step {
     /** A time zone in the hardware clock, a drift that is corrected at once, and a wrong date. */
     private static final List<Duration> CLOCK_STEPS =
             List.of(
@@ -23,24 +26,35 @@ record HeldFault(StepType type, Undo.Change<StepContext> cause) implements Step 
                     Duration.ofDays(8));
 
     static List<Step> all(Site site) {
+        Optional<String> root = site.cluster().isolationNeeds();
         return List.of(
                 new HeldFault(
                         StepTypes.KILL,
+                        Optional.empty(),
                         context ->
                                 Undo.all(
                                         site.targets(context),
                                         machine -> machine.server().stop("KILL"))),
-                new HeldFault(StepTypes.PARTITION, context -> partition(site, context)),
-                new HeldFault(StepTypes.DISK_SLOW, context -> site.target(context).slowDisk()),
-                new HeldFault(StepTypes.DISK_FULL, context -> site.target(context).fillDisk()),
+                new HeldFault(StepTypes.PARTITION, root, context -> partition(site, context)),
+                new HeldFault(
+                        StepTypes.DISK_SLOW, root, context -> site.target(context).slowDisk()),
+                new HeldFault(
+                        StepTypes.DISK_FULL, root, context -> site.target(context).fillDisk()),
                 new HeldFault(
                         StepTypes.POWER_CUT,
+                        root,
                         context -> cutPower(site.targets(context), context.planned().variant())),
                 new HeldFault(
-                        StepTypes.BUCKET_DOWN, _ -> failBucket(site, DiskCondition.UNREACHABLE)),
-                new HeldFault(StepTypes.BUCKET_FULL, _ -> failBucket(site, DiskCondition.FULL)),
+                        StepTypes.BUCKET_DOWN,
+                        root,
+                        _ -> site.cluster().failBucket(DiskCondition.UNREACHABLE)),
+                new HeldFault(
+                        StepTypes.BUCKET_FULL,
+                        root,
+                        _ -> site.cluster().failBucket(DiskCondition.FULL)),
                 new HeldFault(
                         StepTypes.CLOCK_STEP,
+                        SkewedClock.needs(),
                         context ->
                                 Undo.all(
                                         site.targets(context),
@@ -74,10 +88,5 @@ record HeldFault(StepType type, Undo.Change<StepContext> cause) implements Step 
             machine.loseUnsyncedWrites(seed + machines.indexOf(machine));
         }
         return off;
-    }
-
-    private static Undo failBucket(Site site, DiskCondition condition) {
-        site.cluster().bucket().set(condition);
-        return () -> site.cluster().bucket().set(DiskCondition.WORKING);
     }
 }

@@ -124,7 +124,7 @@ public final class LocalLifeCluster implements LifeCluster {
 
     @Override
     public Path bucket() {
-        return site.cluster().bucket().directory();
+        return site.cluster().bucket();
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.trireme.chaos.targets.LocalMachine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
@@ -20,6 +21,11 @@ record NewAddress(Site site) implements Step {
     @Override
     public StepType type() {
         return StepTypes.NEW_ADDRESS;
+    }
+
+    @Override
+    public Optional<String> needs() {
+        return site.cluster().isolationNeeds();
     }
 
     @Override

@@ -48,7 +48,7 @@ record Restore(Site site) implements Step {
                     new ArrayList<>(List.of("--work=" + site.cluster().directory().getParent()));
             (chooses ? keys : List.of(keys.getLast()))
                     .forEach(key -> arguments.add("--recovery-key=" + key));
-            Path bucket = site.cluster().bucket().directory();
+            Path bucket = site.cluster().bucket();
             Retries.require(
                     () ->
                             arguments.add(
