@@ -3,12 +3,14 @@ package io.trireme.deploy.life.runtime;
 import java.time.Duration;
 import java.util.Date;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionService;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -148,5 +150,17 @@ public final class LockCalls {
         public void signalAll() {
             signals++;
         }
+    }
+
+    @Replaces({PACKAGE + "CompletionService", PACKAGE + "ExecutorCompletionService"})
+    public static <T> Future<T> take(CompletionService<T> results) throws InterruptedException {
+        var first = new AtomicReference<Future<T>>();
+        Scheduler.current()
+                .await(
+                        Scheduler.FOREVER,
+                        () ->
+                                first.updateAndGet(found -> found == null ? results.poll() : found)
+                                        != null);
+        return first.get();
     }
 }

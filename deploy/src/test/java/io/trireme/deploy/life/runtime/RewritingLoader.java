@@ -1,12 +1,15 @@
 package io.trireme.deploy.life.runtime;
 
 import java.io.IOException;
+import java.lang.classfile.AccessFlags;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassHierarchyResolver;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.CodeElement;
+import java.lang.classfile.MethodBuilder;
+import java.lang.classfile.MethodElement;
 import java.lang.classfile.Opcode;
 import java.lang.classfile.constantpool.MemberRefEntry;
 import java.lang.classfile.instruction.FieldInstruction;
@@ -17,6 +20,7 @@ import java.lang.constant.ConstantDesc;
 import java.lang.constant.DirectMethodHandleDesc;
 import java.lang.constant.DynamicCallSiteDesc;
 import java.lang.constant.MethodTypeDesc;
+import java.lang.reflect.AccessFlag;
 
 /** A second copy of Trireme's classes, in which calls go to their {@link Replaces replacements}. */
 final class RewritingLoader extends ClassLoader {
@@ -63,8 +67,11 @@ final class RewritingLoader extends ClassLoader {
                 return format.transformClass(
                         type,
                         ClassTransform.transformingMethodBodies(
-                                (code, element) ->
-                                        rewrite(type.thisClass().asSymbol(), code, element)));
+                                        (code, element) ->
+                                                rewrite(type.thisClass().asSymbol(), code, element))
+                                .andThen(
+                                        ClassTransform.transformingMethods(
+                                                RewritingLoader::dropClassMonitor)));
             }
         }
         return bytes;
@@ -133,6 +140,15 @@ final class RewritingLoader extends ClassLoader {
         code.invokestatic(method.owner(), method.methodName(), method.invocationType());
         if (!method.invocationType().returnType().equals(result)) {
             code.checkcast(result);
+        }
+    }
+
+    /** A class's monitor would be shared by all simulated processes. */
+    private static void dropClassMonitor(MethodBuilder method, MethodElement element) {
+        if (element instanceof AccessFlags flags && flags.has(AccessFlag.STATIC)) {
+            method.withFlags(flags.flagsMask() & ~ClassFile.ACC_SYNCHRONIZED);
+        } else {
+            method.with(element);
         }
     }
 }

@@ -8,6 +8,7 @@ import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /** The replacements for starting, joining and interrupting threads. */
@@ -85,6 +86,16 @@ public final class ThreadCalls {
     @Replaces("java.util.concurrent.Executors")
     public static ExecutorService newVirtualThreadPerTaskExecutor() {
         return new ThreadPerTask();
+    }
+
+    @Replaces("java.util.concurrent.Executors")
+    public static ExecutorService newThreadPerTaskExecutor(ThreadFactory factory) {
+        return new ThreadPerTask();
+    }
+
+    @Replaces(THREAD)
+    public static Thread startVirtualThread(Runnable task) {
+        return start(Thread.ofVirtual(), task);
     }
 
     private static Fiber fiber(Thread thread) {

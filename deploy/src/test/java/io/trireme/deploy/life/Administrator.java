@@ -1,0 +1,168 @@
+package io.trireme.deploy.life;
+
+import io.trireme.chaos.life.Step;
+import io.trireme.chaos.life.StepContext;
+import io.trireme.chaos.life.plan.StepTypes;
+import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.admin.ClientErrorException;
+import io.trireme.deploy.admin.Endpoint;
+import io.trireme.deploy.life.runtime.Hardware;
+import io.trireme.deploy.life.runtime.SimulatedProcess;
+import io.trireme.deploy.life.runtime.Work;
+import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.deploy.wait.Wait;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+
+import javax.net.ssl.SSLContext;
+
+/** The person at the terminal, who may interrupt a command or type it twice. */
+public final class Administrator implements Feature {
+    private static final Duration COMMAND_LIMIT = Duration.ofHours(1);
+
+    private final World world;
+    private final Hardware computer;
+    private Optional<StepContext> interruption = Optional.empty();
+    private Optional<StepContext> repetition = Optional.empty();
+
+    Administrator(World world) {
+        this.world = world;
+        this.computer = () -> world.scheduler().directory().resolve("laptop");
+    }
+
+    @Override
+    public List<Step> steps() {
+        return List.of(
+                new SimpleStep(
+                        StepTypes.COMMAND_INTERRUPTED,
+                        context -> interruption = Optional.of(context),
+                        this::awaitCommands,
+                        _ -> interruption = Optional.empty()),
+                new SimpleStep(
+                        StepTypes.COMMAND_TWICE,
+                        context -> repetition = Optional.of(context),
+                        this::awaitCommands,
+                        _ -> repetition = Optional.empty()));
+    }
+
+    private void awaitCommands(StepContext context) throws InterruptedException {
+        context.awaitOperations(COMMAND_LIMIT);
+    }
+
+    /** A client of all members, with the admin certificate of one of them. */
+    public AdminClient client() {
+        return new AdminClient(
+                () ->
+                        Endpoint.of(
+                                world.members().stream().map(Machine::api).toList(),
+                                credentials(world.pick(world.members()))));
+    }
+
+    /** A client of one server, with that machine's admin certificate. */
+    public AdminClient client(Machine machine) {
+        return new AdminClient(() -> Endpoint.of(List.of(machine.api()), credentials(machine)));
+    }
+
+    private static SSLContext credentials(Machine machine) throws IOException {
+        var admin = ClusterPki.admin(machine.pkiDir());
+        return Https.mutual(admin.ca(), admin.certificate(), admin.key());
+    }
+
+    /** Repeats a request through an election, as the commands do. */
+    public static <T> T retry(Wait.Attempt<T, IOException> request)
+            throws IOException, InterruptedException {
+        return Wait.upTo(Duration.ofSeconds(15))
+                .every(Duration.ofMillis(500))
+                .retry(
+                        request,
+                        e -> e instanceof IOException && !(e instanceof ClientErrorException));
+    }
+
+    public boolean type(StepContext context, Work command) {
+        return type(context, computer, command);
+    }
+
+    /**
+     * Begins an operation's step, and runs its command with the round's accident. Returns whether a
+     * run succeeded.
+     */
+    public boolean type(StepContext context, Hardware where, Work command) {
+        context.begin();
+        String name = context.planned().type().name();
+        var runs = new ArrayList<>(List.of(start(name, where, command)));
+        interruption.ifPresent(accident -> interrupt(runs.getFirst().process(), accident));
+        repetition.ifPresent(
+                accident -> {
+                    world.scheduler()
+                            .sleep(
+                                    Duration.ofMillis(
+                                            accident.planned().choose(List.of(0, 20, 1000))));
+                    accident.begin();
+                    runs.add(start(name + " again", where, command));
+                });
+        return runs.stream().map(this::await).reduce(false, Boolean::logicalOr);
+    }
+
+    /** Runs a command without an accident, and returns whether it succeeded. */
+    public boolean run(String name, Hardware where, Work command) {
+        return await(start(name, where, command));
+    }
+
+    public boolean run(String name, Work command) {
+        return run(name, computer, command);
+    }
+
+    private record Run(SimulatedProcess process, CompletableFuture<Boolean> result) {}
+
+    private Run start(String name, Hardware where, Work command) {
+        var process = new SimulatedProcess("command " + name, where);
+        return new Run(
+                process,
+                process.submit(
+                        () -> {
+                            command.run();
+                            return true;
+                        }));
+    }
+
+    private void interrupt(SimulatedProcess command, StepContext accident) {
+        var left = new AtomicInteger(accident.planned().choose(List.of(1, 1, 2, 2, 3, 5, 13)));
+        BiConsumer<SimulatedProcess, String> listener =
+                (process, what) -> {
+                    if (process.equals(command) && left.decrementAndGet() == 0) {
+                        accident.begin();
+                        command.exit("interrupted after " + what);
+                    }
+                };
+        world.writeListeners().add(listener);
+        command.onExit(() -> world.writeListeners().remove(listener));
+    }
+
+    private boolean await(Run run) {
+        if (!world.scheduler()
+                .park(COMMAND_LIMIT, () -> run.result().isDone() || !run.process().isAlive())) {
+            throw new AssertionError(run.process().name() + " hangs");
+        }
+        if (run.result().isCompletedExceptionally()) {
+            Throwable failure = run.result().exceptionNow();
+            // The product reports what it expects with exceptions of its own.
+            if (failure instanceof RuntimeException
+                    && !(failure instanceof UncheckedIOException)
+                    && failure.getClass().getName().startsWith("java.")) {
+                throw new AssertionError(run.process().name() + " has crashed", failure);
+            }
+            run.process().exit(failure.toString());
+        }
+        run.process().exit("done");
+        return run.result().state() == Future.State.SUCCESS;
+    }
+}

@@ -1,0 +1,17 @@
+package io.trireme.deploy.life;
+
+import java.util.List;
+
+/** The features of a simulated cluster. */
+final class Features {
+    private Features() {}
+
+    static List<Feature> all(World world) {
+        return List.of(
+                new SharedStore(world),
+                new Administrator(world),
+                new Workload(world),
+                new ProcessFaults(world),
+                new StoreFaults(world));
+    }
+}
