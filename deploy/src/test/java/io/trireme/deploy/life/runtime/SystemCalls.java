@@ -66,6 +66,7 @@ public final class SystemCalls {
     }
 
     @Replaces("java.lang.ProcessBuilder")
+    @SuppressWarnings("DoNotCallSuggester") // Only rewritten code calls it.
     public static Process start(ProcessBuilder builder) {
         throw new AssertionError("simulated code must not run " + builder.command());
     }
