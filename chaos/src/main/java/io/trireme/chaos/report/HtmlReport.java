@@ -72,7 +72,9 @@ final class HtmlReport {
 
     private void sections() {
         html.element("section", this::summary, "id", "summary");
-        if (run.scenarios().stream().anyMatch(scenario -> !scenario.faults().isEmpty())) {
+        if (run.life().isPresent()) {
+            html.element("section", new LifeTables(html, run.life().get())::writeMatrix);
+        } else if (run.scenarios().stream().anyMatch(scenario -> !scenario.faults().isEmpty())) {
             html.element("section", outages::writeAll);
         }
         for (int i = 0; i < run.scenarios().size(); i++) {
@@ -88,6 +90,14 @@ final class HtmlReport {
                                         "The seed is %d. It fixes the run's random choices, but not its timing."
                                                 .formatted(run.seed()))
                                 .leaf("pre", run.command()));
+        run.life()
+                .ifPresent(
+                        life ->
+                                html.element(
+                                        "section",
+                                        () ->
+                                                html.leaf("h2", "The plan")
+                                                        .leaf("pre", life.plan().toString())));
     }
 
     private void summary() {
@@ -98,7 +108,9 @@ final class HtmlReport {
                                 run.count(Verdict.FAILED),
                                 run.count(Verdict.NOT_RUN));
         title("h1", run.conclusion(), run.verdict(), tally);
-        html.element("ol", this::levels, "class", "levels");
+        if (run.life().isEmpty()) {
+            html.element("ol", this::levels, "class", "levels");
+        }
         int next = run.levelReached().orElse(-1) + 1;
         if (run.verdictOf(next) != Verdict.FAILED) {
             run.nextLevel().ifPresent(text -> reason(Verdict.NOT_RUN, text));
@@ -149,7 +161,9 @@ final class HtmlReport {
         if (!scenario.samples().isEmpty()) {
             new Chart(html, scenario, outages.firstNumber(index)).write();
         }
-        if (!scenario.faults().isEmpty()) {
+        if (run.life().isPresent()) {
+            new LifeTables(html, run.life().get()).writeSteps(scenario, outages.firstNumber(index));
+        } else if (!scenario.faults().isEmpty()) {
             outages.writeScenario(index);
         }
         counts(scenario.operations());

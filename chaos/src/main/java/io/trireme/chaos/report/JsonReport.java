@@ -27,6 +27,7 @@ final class JsonReport {
                 .put("target", clean(run.target()))
                 .put("started", run.started().toString())
                 .put("durationSeconds", seconds(run.duration()));
+        run.life().ifPresent(life -> life.write(json.putObject("life")));
         ArrayNode scenarios = json.putArray("scenarios");
         run.scenarios().forEach(scenario -> scenario(scenarios.addObject(), scenario));
         return json.toPrettyString() + "\n";

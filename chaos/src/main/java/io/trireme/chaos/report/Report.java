@@ -18,10 +18,14 @@ public final class Report {
 
     /**
      * Writes {@code index.html}, {@code report.json} and {@code junit.xml} into a directory, which
-     * is created if necessary. Earlier files of these names are replaced.
+     * is created if necessary. Earlier files of these names are replaced. A life also gets {@code
+     * plan.txt}.
      */
     public static void write(RunResult result, Path directory) throws IOException {
         Files.createDirectories(directory);
+        if (result.life().isPresent()) {
+            Files.writeString(directory.resolve("plan.txt"), result.life().get().plan().toString());
+        }
         Files.writeString(directory.resolve("report.json"), JsonReport.render(result));
         Files.writeString(directory.resolve("junit.xml"), JunitReport.render(result));
         Files.writeString(directory.resolve("index.html"), HtmlReport.render(result, styleSheet()));

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * The result of one {@code trireme chaos run}.
+ * The result of one {@code trireme chaos run} or {@code life}.
  *
  * @param target a few words on the cluster, such as "throw-away cluster, 3 servers"
  * @param command the shell command that repeats the run, with its seed
@@ -19,9 +19,20 @@ public record RunResult(
         String command,
         Instant started,
         Duration duration,
-        List<ScenarioResult> scenarios) {
+        List<ScenarioResult> scenarios,
+        Optional<LifeSummary> life) {
     public RunResult {
         scenarios = List.copyOf(scenarios);
+    }
+
+    public RunResult(
+            long seed,
+            String target,
+            String command,
+            Instant started,
+            Duration duration,
+            List<ScenarioResult> scenarios) {
+        this(seed, target, command, started, duration, scenarios, Optional.empty());
     }
 
     /** The highest level N such that each of the levels 0 to N has scenarios and all passed. */
@@ -33,12 +44,15 @@ public record RunResult(
         return level == 0 ? OptionalInt.empty() : OptionalInt.of(level - 1);
     }
 
-    /** Failed if a scenario failed, else passed if one passed, else not run. */
+    /**
+     * Failed if a scenario failed, else passed if one passed, else not run. A life must also end.
+     */
     public Verdict verdict() {
         if (count(Verdict.FAILED) > 0) {
             return Verdict.FAILED;
         }
-        return count(Verdict.PASSED) > 0 ? Verdict.PASSED : Verdict.NOT_RUN;
+        boolean cutShort = life.isPresent() && count(Verdict.NOT_RUN) > 0;
+        return count(Verdict.PASSED) > 0 && !cutShort ? Verdict.PASSED : Verdict.NOT_RUN;
     }
 
     public long count(Verdict verdict) {
@@ -47,6 +61,13 @@ public record RunResult(
 
     /** The conclusion, such as "This cluster reaches level 4". */
     public String conclusion() {
+        if (life.isPresent()) {
+            return switch (verdict()) {
+                case PASSED -> "Every invariant held";
+                case FAILED -> "An invariant did not hold";
+                case NOT_RUN -> "The life did not run to its end";
+            };
+        }
         OptionalInt reached = levelReached();
         return reached.isPresent()
                 ? "This cluster reaches level " + reached.getAsInt()
@@ -56,7 +77,7 @@ public record RunResult(
     /** One sentence on what keeps the run from the next level; empty at the highest. */
     public Optional<String> nextLevel() {
         int next = levelReached().orElse(-1) + 1;
-        if (next > Levels.HIGHEST) {
+        if (next > Levels.HIGHEST || life.isPresent()) {
             return Optional.empty();
         }
         Verdict verdict = verdictOf(next);

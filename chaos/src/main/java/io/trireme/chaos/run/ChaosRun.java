@@ -22,7 +22,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** One {@code trireme chaos run}. */
@@ -33,6 +32,7 @@ public final class ChaosRun {
     private final Options options;
     private final Progress progress;
     private final Cleanup cleanup = new Cleanup();
+    private final RunSupervisor supervisor;
 
     // The scenarios' thread owns these fields until it has ended.
     private final List<ScenarioResult> results = new ArrayList<>();
@@ -59,6 +59,7 @@ public final class ChaosRun {
     public ChaosRun(Options options, Progress progress) {
         this.options = options;
         this.progress = progress;
+        this.supervisor = new RunSupervisor(progress, cleanup);
     }
 
     /**
@@ -69,27 +70,9 @@ public final class ChaosRun {
     public int execute(TargetSource source, Consumer<String> json) throws InterruptedException {
         Instant started = Instant.now();
         long startNanos = System.nanoTime();
-        Thread worker = Thread.ofPlatform().name("scenarios").unstarted(() -> work(source));
-        var finished = new CompletableFuture<Boolean>();
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(() -> stop(worker, finished), "chaos-signal"));
-        try {
-            worker.start();
-            worker.join();
-            cleanUp();
-            return conclude(started, Duration.ofNanos(System.nanoTime() - startNanos), json);
-        } finally {
-            finished.complete(true);
-        }
-    }
-
-    /** Keeps the JVM alive after SIGINT, SIGTERM or SIGHUP until the cleanup is done. */
-    private void stop(Thread worker, CompletableFuture<Boolean> finished) {
-        if (!finished.isDone()) {
-            progress.timed("interrupted; healing before the exit");
-            worker.interrupt();
-            finished.join();
-        }
+        return supervisor.execute(
+                () -> work(source),
+                () -> conclude(started, Duration.ofNanos(System.nanoTime() - startNanos), json));
     }
 
     private void work(TargetSource source) {
@@ -180,17 +163,7 @@ public final class ChaosRun {
         }
     }
 
-    private void cleanUp() throws InterruptedException {
-        if (!cleanup.pending().isEmpty()) {
-            progress.timed("cleaning up");
-        }
-        for (String failure : cleanup.runAll()) {
-            complete = false;
-            progress.line("WARNING: " + failure + "; do it by hand");
-        }
-    }
-
-    private int conclude(Instant started, Duration duration, Consumer<String> json) {
+    private Verdict conclude(Instant started, Duration duration, Consumer<String> json) {
         List<Scenario> reported = options.selection().reported();
         for (Scenario scenario : reported.subList(results.size(), reported.size())) {
             complete &= !options.selection().includes(scenario);
@@ -212,21 +185,14 @@ public final class ChaosRun {
                                 result.count(Verdict.FAILED),
                                 result.count(Verdict.NOT_RUN),
                                 options.command()));
-        options.report().ifPresent(directory -> write(result, directory));
+        options.report().ifPresent(directory -> supervisor.write(result, directory));
         progress.line(result.conclusion() + ".");
         result.nextLevel().ifPresent(progress::line);
         json.accept(Report.json(result));
-        return ExitCode.of(result.verdict(), complete);
-    }
-
-    private void write(RunResult result, Path directory) {
-        try {
-            Report.write(result, directory);
-            progress.line("Report: " + directory.toAbsolutePath().resolve("index.html"));
-        } catch (IOException e) {
-            complete = false;
-            progress.line("WARNING: cannot write the report: " + e);
+        if (!complete) {
+            supervisor.markIncomplete();
         }
+        return result.verdict();
     }
 
     private static ScenarioResult notRun(Scenario scenario, String reason) {

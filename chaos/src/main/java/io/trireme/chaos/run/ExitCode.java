@@ -2,7 +2,7 @@ package io.trireme.chaos.run;
 
 import io.trireme.chaos.report.Verdict;
 
-/** The exit codes of {@code trireme chaos run}. A wrong command line exits with 2. */
+/** The exit codes of {@code trireme chaos}. A wrong command line exits with 2. */
 public final class ExitCode {
     public static final int PASSED = 0;
     public static final int FAILED = 1;

@@ -19,7 +19,7 @@ public final class Progress {
     }
 
     /** A line that begins with the minutes and seconds since the start. */
-    void timed(String text) {
+    public void timed(String text) {
         long seconds = (System.nanoTime() - startNanos) / 1_000_000_000;
         line("[%d:%02d] %s".formatted(seconds / 60, seconds % 60, text));
     }

@@ -10,10 +10,10 @@ import com.tngtech.archunit.lang.ArchRule;
 @AnalyzeClasses(packages = "io.trireme.chaos", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ArchitectureTest {
     @ArchTest
-    static final ArchRule theLinearizabilityCheckerIsPure =
+    static final ArchRule checkersAndPlansArePure =
             noClasses()
                     .that()
-                    .resideInAPackage("io.trireme.chaos.linear")
+                    .resideInAnyPackage("..chaos.linear", "..life.plan", "..life.check")
                     .should()
                     .dependOnClassesThat()
                     .resideInAnyPackage(

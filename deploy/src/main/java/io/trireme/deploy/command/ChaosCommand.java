@@ -10,12 +10,12 @@ import picocli.CommandLine.Spec;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/** The parent of {@code chaos list} and {@code chaos run}. */
+/** The parent of the {@code chaos} commands. */
 @Command(
         name = "chaos",
         description =
                 "Causes faults under load, and reports a cluster's level of high availability.",
-        subcommands = ChaosRunCommand.class,
+        subcommands = {ChaosRunCommand.class, ChaosLifeCommand.class},
         mixinStandardHelpOptions = true)
 public final class ChaosCommand {
     @Spec private CommandSpec spec;

@@ -12,7 +12,6 @@ import io.trireme.chaos.targets.LocalTarget;
 import io.trireme.chaos.targets.NotRunException;
 import io.trireme.chaos.targets.TargetFile;
 import io.trireme.chaos.targets.TargetFileException;
-import io.trireme.deploy.cluster.NodeRuntime;
 import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ShellText;
@@ -21,16 +20,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +44,6 @@ import java.util.concurrent.Callable;
         },
         mixinStandardHelpOptions = true)
 public final class ChaosRunCommand implements Callable<Integer> {
-    private static final int SEED_BOUND = 1_000_000;
 
     @Spec private CommandSpec spec;
 
@@ -71,40 +66,7 @@ public final class ChaosRunCommand implements Callable<Integer> {
 
     @Mixin private Prompt prompt;
 
-    @Option(
-            names = "--servers",
-            paramLabel = "N",
-            description = "1, 3 or 5 servers in the throw-away cluster (default: 3)")
-    private Optional<Integer> servers = Optional.empty();
-
-    @Option(
-            names = "--runtime",
-            paramLabel = "RUNTIME",
-            description =
-                    "containerd gives the throw-away cluster real nodes, which need root (default: no nodes)")
-    private Optional<NodeRuntime> runtime = Optional.empty();
-
-    @Option(
-            names = "--upgrade-from",
-            paramLabel = "LAUNCHER",
-            description =
-                    "start the throw-away cluster with this `trireme` of an older release, and run only the scenario upgrade")
-    private Optional<Path> upgradeFrom = Optional.empty();
-
-    @Option(
-            names = "--report",
-            paramLabel = "DIR",
-            description = "write index.html, report.json and junit.xml to this directory")
-    private Optional<Path> report = Optional.empty();
-
-    @Option(
-            names = "--seed",
-            paramLabel = "N",
-            description = "decides the victims and the timing (default: a random one)")
-    private Optional<Long> seed = Optional.empty();
-
-    @Option(names = "--dry-run", description = "print the plan, and change nothing")
-    private boolean dryRun;
+    @Mixin private ChaosOptions shared;
 
     @Mixin private ProgressDisplay display;
 
@@ -113,17 +75,17 @@ public final class ChaosRunCommand implements Callable<Integer> {
         Selection selection = selection();
         validate();
         var progress = new Progress(display.results());
-        var launcher =
-                new Launcher(ClusterOptions.place(Optional.empty(), Optional.empty()).launcher());
-        long chosen = seed.orElseGet(() -> (long) new SecureRandom().nextInt(SEED_BOUND));
+        Launcher launcher = ChaosOptions.ownLauncher();
+        long chosen = shared.chooseSeed();
         try {
-            if (dryRun) {
+            if (shared.dryRun) {
                 return preview(selection, launcher);
             }
-            report.ifPresent(ChaosRunCommand::requireWritable);
+            shared.requireWritableReport();
             var source = source(selection, launcher, progress);
             var options =
-                    new ChaosRun.Options(selection, chosen, launcher, command(chosen), report);
+                    new ChaosRun.Options(
+                            selection, chosen, launcher, command(chosen), shared.report);
             return new ChaosRun(options, progress)
                     .execute(source, json -> display.report(JsonMapper.shared().readTree(json)));
         } catch (TargetFileException e) {
@@ -139,46 +101,35 @@ public final class ChaosRunCommand implements Callable<Integer> {
     private Selection selection() {
         try {
             return Selection.of(
-                    upgradeFrom.isPresent() && scenarios.isEmpty()
+                    shared.upgradeFrom.isPresent() && scenarios.isEmpty()
                             ? List.of(Scenarios.UPGRADE)
                             : scenarios);
         } catch (IllegalArgumentException e) {
-            throw usage(e.getMessage());
+            throw shared.usage(e.getMessage());
         }
     }
 
     private void validate() {
         if (directory.isPresent() && targetFile.isPresent()) {
-            throw usage("--dir cannot be combined with --target");
+            throw shared.usage("--dir cannot be combined with --target");
         }
         if ((directory.isPresent() || targetFile.isPresent())
-                && (servers.isPresent() || runtime.isPresent())) {
-            throw usage("--servers and --runtime are for a throw-away cluster only");
+                && (shared.servers.isPresent() || shared.runtime.isPresent())) {
+            throw shared.usage("--servers and --runtime are for a throw-away cluster only");
         }
-        upgradeFrom.ifPresent(this::validateUpgradeFrom);
-        if (!List.of(1, 3, 5).contains(servers.orElse(3))) {
-            throw usage("--servers must be 1, 3 or 5, not " + servers.get());
+        if (shared.upgradeFrom.isPresent()) {
+            validateUpgradeFrom();
         }
+        shared.validate();
     }
 
-    private void validateUpgradeFrom(Path old) {
-        if (directory.isPresent() || targetFile.isPresent() || runtime.isPresent()) {
-            throw usage("--upgrade-from cannot be combined with --dir, --target or --runtime");
+    private void validateUpgradeFrom() {
+        if (directory.isPresent() || targetFile.isPresent() || shared.runtime.isPresent()) {
+            throw shared.usage(
+                    "--upgrade-from cannot be combined with --dir, --target or --runtime");
         }
         if (!scenarios.stream().allMatch(Scenarios.UPGRADE::equals)) {
-            throw usage("--upgrade-from is for the scenario upgrade only");
-        }
-        if (!Files.isRegularFile(old) || !Files.isExecutable(old)) {
-            throw usage("--upgrade-from " + old + " is not an executable file");
-        }
-    }
-
-    /** Before the run, which takes minutes. */
-    private static void requireWritable(Path report) {
-        try {
-            Files.delete(Files.createTempFile(Files.createDirectories(report), ".", ".tmp"));
-        } catch (IOException e) {
-            throw new ConfigException("--report " + report + " is not a writable directory", e);
+            throw shared.usage("--upgrade-from is for the scenario upgrade only");
         }
     }
 
@@ -215,13 +166,13 @@ public final class ChaosRunCommand implements Callable<Integer> {
             confirm(targetFile.get());
             return _ -> target;
         }
-        boolean realNodes = runtime.equals(Optional.of(NodeRuntime.containerd));
+        boolean realNodes = shared.realNodes();
         progress.line("Starting a throw-away cluster ...");
-        if (upgradeFrom.isPresent()) {
-            var old = new Launcher(upgradeFrom.get());
-            return cleanup -> LocalTarget.throwAwayOf(old, launcher, servers.orElse(3), cleanup);
+        if (shared.upgradeFrom.isPresent()) {
+            var old = new Launcher(shared.upgradeFrom.get());
+            return cleanup -> LocalTarget.throwAwayOf(old, launcher, shared.serverCount(), cleanup);
         }
-        return cleanup -> LocalTarget.throwAway(launcher, servers.orElse(3), realNodes, cleanup);
+        return cleanup -> LocalTarget.throwAway(launcher, shared.serverCount(), realNodes, cleanup);
     }
 
     private void confirm(Path target) {
@@ -238,15 +189,9 @@ public final class ChaosRunCommand implements Callable<Integer> {
         words.addAll(scenarios);
         directory.ifPresent(path -> words.add("--dir " + ShellText.quoted(path.toString())));
         targetFile.ifPresent(path -> words.add("--target " + ShellText.quoted(path.toString())));
-        servers.ifPresent(count -> words.add("--servers " + count));
-        runtime.ifPresent(name -> words.add("--runtime " + name));
-        upgradeFrom.ifPresent(
-                path -> words.add("--upgrade-from " + ShellText.quoted(path.toString())));
+        shared.servers.ifPresent(count -> words.add("--servers " + count));
+        words.addAll(shared.clusterFlags());
         words.add("--seed " + chosenSeed);
         return String.join(" ", words);
-    }
-
-    private ParameterException usage(String message) {
-        return new ParameterException(spec.commandLine(), message);
     }
 }

@@ -112,7 +112,7 @@ public final class Checker {
 
     private static Stream<String> leaks(Observations seen) {
         return seen.all(Usage.class)
-                .filter(usage -> usage.now() > usage.idle() + usage.allowance())
+                .filter(usage -> !usage.isIdle())
                 .map(
                         usage ->
                                 "%d %s, up from %d; at most %d more were expected"

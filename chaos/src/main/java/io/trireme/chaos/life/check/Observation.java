@@ -78,7 +78,11 @@ public interface Observation {
      * @param idle the level before the first step
      * @param allowance the growth that the life's data and the retention settings explain
      */
-    record Usage(String resource, long idle, long allowance, long now) implements Observation {}
+    record Usage(String resource, long idle, long allowance, long now) implements Observation {
+        public boolean isIdle() {
+            return now <= idle + allowance;
+        }
+    }
 
     /** The errors and warnings of one status report. */
     record Status(Duration at, List<String> problems) implements Observation {}

@@ -12,6 +12,10 @@ public record Plan(long seed, int servers, List<Round> rounds) {
         return new Plan(seed, servers, others);
     }
 
+    public List<StepType> types() {
+        return rounds.stream().flatMap(round -> round.types().stream()).distinct().toList();
+    }
+
     @Override
     public String toString() {
         return PlanText.format(this);

@@ -54,7 +54,7 @@ public final class PlanText {
      */
     public static Plan parse(String text) {
         var parser = new PlanText();
-        List<String> lines = text.replace("\uFEFF", "").lines().toList();
+        List<String> lines = text.lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             try {
                 parser.read(List.of(lines.get(i).replaceFirst("#.*", "").strip().split("\\s+")));

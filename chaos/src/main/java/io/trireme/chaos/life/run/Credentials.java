@@ -1,0 +1,160 @@
+package io.trireme.chaos.life.run;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.trireme.chaos.life.LifeCluster;
+import io.trireme.chaos.life.check.Observation.CredentialUse;
+import io.trireme.client.ApiCall;
+import io.trireme.client.tls.TlsContexts;
+
+import tools.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+
+/** The certificates and tokens that a cluster has issued in its life, and whether they work. */
+final class Credentials {
+    private static final String ACCOUNTS = Ledger.NAMESPACE + "/serviceaccounts";
+
+    /** Each costs a TLS handshake with every server, so only the latest of each sort are tried. */
+    private static final int TRIED_MAX = 2;
+
+    private final LifeCluster cluster;
+    private final Journal journal;
+    private final List<Credential> issued = new ArrayList<>();
+    private volatile Duration revokedBefore = Duration.ZERO;
+
+    /**
+     * @param certificate in PEM, for which the secret is the key; empty if the secret is a token
+     */
+    record Credential(String name, Duration issued, Optional<String> certificate, String secret) {
+        /**
+         * @param ca what the client trusts
+         */
+        boolean isAcceptedBy(URI server, byte[] ca) throws IOException, InterruptedException {
+            SSLContext tls =
+                    certificate
+                            .map(
+                                    pem ->
+                                            TlsContexts.mutual(
+                                                    ca,
+                                                    pem.getBytes(UTF_8),
+                                                    secret.getBytes(UTF_8)))
+                            .orElseGet(() -> TlsContexts.trusting(ca));
+            ApiCall call = ApiCall.get("/api");
+            try (var connection = new Connection(server, tls)) {
+                return Eventually.get(
+                        () ->
+                                isAccepted(
+                                        connection,
+                                        certificate.isPresent()
+                                                ? call
+                                                : call.withHeader(
+                                                        "Authorization", "Bearer " + secret)));
+            }
+        }
+    }
+
+    Credentials(LifeCluster cluster, Journal journal) {
+        this.cluster = cluster;
+        this.journal = journal;
+    }
+
+    private static boolean isAccepted(Connection server, ApiCall call)
+            throws IOException, InterruptedException {
+        try {
+            int status = server.call(call).status();
+            return switch (status) {
+                case 200 -> true;
+                case 401, 403 -> false;
+                default -> throw new IOException("GET /api returned " + status);
+            };
+        } catch (IOException e) {
+            if (e.getCause() instanceof SSLException) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    synchronized void revoke(Duration issuedBefore) {
+        revokedBefore = Collections.max(List.of(revokedBefore, issuedBefore));
+    }
+
+    /** Requests a token, and copies the administrator's certificate if it is a new one. */
+    void issue(Connection server, String occasion) throws IOException, InterruptedException {
+        server.ensure(ACCOUNTS, "client");
+        JsonNode response =
+                server.create(
+                        ACCOUNTS + "/client/token", "{\"spec\": {\"expirationSeconds\": 604800}}");
+        issued.add(
+                new Credential(
+                        "token of " + occasion,
+                        journal.now(),
+                        Optional.empty(),
+                        response.requiredAt("/status/token").asString()));
+        var certificate = Optional.of(Files.readString(pki("admin.crt")));
+        if (issued.stream().noneMatch(earlier -> earlier.certificate().equals(certificate))) {
+            issued.add(
+                    new Credential(
+                            "certificate of " + occasion,
+                            journal.now(),
+                            certificate,
+                            Files.readString(pki("admin.key"))));
+        }
+    }
+
+    List<Credential> valid() {
+        return latest(credential -> !isRevoked(credential));
+    }
+
+    private byte[] ca() throws IOException {
+        return Files.readAllBytes(pki("ca.crt"));
+    }
+
+    /** Presents valid and revoked credentials to every server. */
+    void observe() throws IOException, InterruptedException {
+        var tried = new ArrayList<>(valid());
+        tried.addAll(latest(this::isRevoked));
+        for (var server : cluster.endpoints().servers().entrySet()) {
+            for (Credential credential : tried) {
+                journal.observe(
+                        new CredentialUse(
+                                credential.name(),
+                                server.getKey(),
+                                isRevoked(credential),
+                                credential.isAcceptedBy(server.getValue(), ca())));
+            }
+        }
+    }
+
+    private List<Credential> latest(Predicate<Credential> wanted) {
+        return issued.reversed().stream()
+                .filter(wanted)
+                .collect(Collectors.partitioningBy(one -> one.certificate().isPresent()))
+                .values()
+                .stream()
+                .flatMap(sort -> sort.stream().limit(TRIED_MAX))
+                .toList();
+    }
+
+    private boolean isRevoked(Credential credential) {
+        return credential.issued().compareTo(revokedBefore) < 0;
+    }
+
+    private Path pki(String file) {
+        return cluster.directory().resolve("pki").resolve(file);
+    }
+}
