@@ -25,7 +25,7 @@ public interface StepContext {
     /** Marks the end of the effect. The return from {@link Step#run} does so too. */
     void end();
 
-    /** Waits for the step's planned length, and until the round's operations have been started. */
+    /** Gives the round's operations time to begin, and then waits for the step's planned length. */
     void hold() throws InterruptedException;
 
     /** Waits until the round's operations have returned from their run, or for the given time. */

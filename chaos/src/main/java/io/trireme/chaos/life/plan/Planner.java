@@ -83,14 +83,18 @@ public final class Planner {
     }
 
     /**
-     * A score to which a new pair adds most. It is an integer, so that equal scores tie exactly.
+     * A score in which one new pair outweighs all others. It is an integer, so that equal scores
+     * tie exactly.
      */
     private long novelty(StepType type, List<StepType> partners) {
         long score = 0;
         for (StepType partner : partners) {
             for (Pair pair : Pair.among(List.of(type, partner))) {
-                long rounds = 1L + expected.count(pair);
-                score += Integer.MAX_VALUE / (rounds * rounds);
+                int rounds = expected.count(pair);
+                score +=
+                        rounds == 0
+                                ? (long) types.size() * Integer.MAX_VALUE
+                                : Integer.MAX_VALUE / rounds;
             }
         }
         return score;

@@ -28,6 +28,9 @@ final class RoundRun {
     /** The writes of this time are what a revert or a restore can lose. */
     private static final Duration LEAD = Duration.ofSeconds(2);
 
+    /** A fault cannot wait for ever for an operation, which may be waiting for the repair. */
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(15);
+
     private final Round round;
     private final LifeCluster cluster;
     private final Journal journal;
@@ -99,6 +102,7 @@ final class RoundRun {
         private final Step step;
         private final PlannedStep planned;
         private final List<String> targets;
+        private boolean announced;
         private Optional<Duration> activeSince = Optional.empty();
 
         Context(Step step, PlannedStep planned, List<String> targets) {
@@ -110,17 +114,21 @@ final class RoundRun {
         @Override
         public Boolean call() throws InterruptedException {
             Thread.sleep(planned.offset());
-            boolean operation = step.type().isOperation();
-            if (operation) {
-                operationsStarted.countDown();
-            }
             try {
                 return journal.attempt(step.type().name(), () -> step.run(this));
             } finally {
                 end();
-                if (operation) {
+                announce();
+                if (step.type().isOperation()) {
                     operationsEnded.countDown();
                 }
+            }
+        }
+
+        private synchronized void announce() {
+            if (step.type().isOperation() && !announced) {
+                announced = true;
+                operationsStarted.countDown();
             }
         }
 
@@ -148,6 +156,7 @@ final class RoundRun {
         public synchronized void begin() {
             if (activeSince.isEmpty()) {
                 activeSince = Optional.of(now());
+                announce();
                 log("begins" + (targets.isEmpty() ? "" : " on " + String.join(", ", targets)));
             }
         }
@@ -165,7 +174,7 @@ final class RoundRun {
 
         @Override
         public void hold() throws InterruptedException {
-            operationsStarted.await();
+            var _ = operationsStarted.await(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             Thread.sleep(planned.length());
         }
 
