@@ -1,5 +1,7 @@
 package io.trireme.deploy.life;
 
+import io.trireme.deploy.life.raft.RaftStores;
+
 import java.util.List;
 
 /** The features of a simulated cluster. */
@@ -8,7 +10,7 @@ final class Features {
 
     static List<Feature> all(World world) {
         return List.of(
-                new SharedStore(world),
+                new RaftStores(),
                 new Administrator(world),
                 new Workload(world),
                 new ProcessFaults(world),
