@@ -9,11 +9,19 @@ final class Features {
     private Features() {}
 
     static List<Feature> all(World world) {
+        var rolling = new Rolling(world);
         return List.of(
                 new RaftStores(),
                 new Administrator(world),
                 new Workload(world),
                 new ProcessFaults(world),
-                new StoreFaults(world));
+                new StoreFaults(world),
+                rolling,
+                new SettingChanges(world, rolling),
+                new BuildChanges(world, rolling),
+                new CertificateChanges(world, rolling),
+                new KeyChanges(world, rolling),
+                new AddonChanges(world),
+                new Undeletes(world));
     }
 }

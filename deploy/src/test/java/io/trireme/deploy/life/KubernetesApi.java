@@ -106,9 +106,7 @@ record KubernetesApi(Store store) implements ApiHandler, ObjectReader {
         }
         var next =
                 (ObjectNode)
-                        (live.isPresent()
-                                ? MergePatch.apply(live.get().deepCopy(), (ObjectNode) body)
-                                : body);
+                        (live.isPresent() ? MergePatch.apply(body, live.get().deepCopy()) : body);
         ObjectNode metadata = next.withObjectProperty("metadata");
         if (live.isEmpty()) {
             metadata.put("uid", UUID.randomUUID().toString()).put("namespace", info.namespace());

@@ -35,7 +35,13 @@ import java.util.function.BiConsumer;
  * @param plan up to the round that failed
  * @param failure the checker's findings or an exception; empty if the life passed
  */
-public record Life(Plan plan, PairMatrix pairs, List<String> trace, String failure) {
+public record Life(
+        Plan plan,
+        Crash crash,
+        PairMatrix pairs,
+        List<String> writes,
+        List<String> trace,
+        String failure) {
     private static final Path MEMORY = Path.of("/dev/shm");
 
     /** The steps that have a simulation. */
@@ -46,20 +52,25 @@ public record Life(Plan plan, PairMatrix pairs, List<String> trace, String failu
     }
 
     public static Life of(Plan plan) {
-        return of(plan, (_, _) -> {});
+        return of(plan, Crash.NONE);
     }
 
-    /**
-     * @param onWrite is told of each write while a round's steps run, and may crash the writer
-     */
-    public static Life of(Plan plan, BiConsumer<SimulatedProcess, String> onWrite) {
+    public static Life of(Plan plan, Crash crash) {
         if (!Installer.hasFounders()) {
             require(() -> new Installer(World.create(_ -> List.of())).issueFounders());
         }
         var pairs = new PairMatrix();
         var begun = new ArrayList<Round>();
         var violations = new ArrayList<Violation>();
-        Optional<Throwable> crash =
+        var writes = new ArrayList<String>();
+        BiConsumer<SimulatedProcess, String> onWrite =
+                (process, what) -> {
+                    writes.add(what);
+                    if (writes.size() - 1 == crash.write()) {
+                        crash.strike(process, what);
+                    }
+                };
+        Optional<Throwable> thrown =
                 simulate(
                         plan.seed(),
                         () -> {
@@ -82,9 +93,11 @@ public record Life(Plan plan, PairMatrix pairs, List<String> trace, String failu
                         });
         return new Life(
                 plan.withRounds(begun),
+                crash,
                 pairs,
+                writes,
                 Scheduler.current().trace(),
-                crash.map(Throwables::getStackTraceAsString)
+                thrown.map(Throwables::getStackTraceAsString)
                         .orElse(Joiner.on('\n').join(violations)));
     }
 
@@ -94,13 +107,15 @@ public record Life(Plan plan, PairMatrix pairs, List<String> trace, String failu
 
     /** Writes the plan and the trace to files, and returns a description that names them. */
     public String save() throws IOException {
+        String text = plan.toString() + crash;
+        String name = "%d-%08x".formatted(plan.seed(), text.hashCode());
         Path file =
                 Files.createDirectories(Path.of("target/life").toAbsolutePath())
-                        .resolve(plan.seed() + ".plan");
-        Files.writeString(file, plan.toString());
-        Files.write(file.resolveSibling(plan.seed() + ".trace"), trace);
+                        .resolve(name + ".plan");
+        Files.writeString(file, text);
+        Files.write(file.resolveSibling(name + ".trace"), trace);
         return "%s%n%sReplay it with -Dlife.plan=%s; the trace is beside that file."
-                .formatted(failure, plan, file);
+                .formatted(failure, text, file);
     }
 
     private static Map<StepType, Step> steps(World world) {

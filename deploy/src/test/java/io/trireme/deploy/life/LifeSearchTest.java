@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.common.base.Stopwatch;
+import com.google.common.collect.Iterables;
 
 import io.trireme.chaos.life.plan.Pair;
 import io.trireme.chaos.life.plan.PairMatrix;
@@ -22,7 +23,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.SplittableRandom;
 
 /** Long searches with new seeds, and the replay of a plan. */
 @ExtendWith(Simulated.class)
@@ -30,9 +33,7 @@ final class LifeSearchTest {
     @Test
     @EnabledIfSystemProperty(named = "life.seconds", matches = ".+")
     void newSeedsKeepTheInvariants() throws IOException {
-        String names = System.getProperty("life.steps", ".*");
-        List<StepType> types =
-                Life.stepTypes().stream().filter(type -> type.name().matches(names)).toList();
+        List<StepType> types = chosenSteps();
         var met = new PairMatrix();
         var failures = new ArrayList<Long>();
         long first = Long.getLong("life.seed", 1);
@@ -72,7 +73,8 @@ final class LifeSearchTest {
     void savedPlansKeepTheInvariants() throws IOException {
         boolean failed = false;
         for (String file : System.getProperty("life.plan").split(",", -1)) {
-            Life life = Life.of(PlanText.parse(Files.readString(Path.of(file))));
+            String text = Files.readString(Path.of(file));
+            Life life = Life.of(PlanText.parse(text), Crash.parse(text));
             if (life.failed() && Boolean.getBoolean("life.shorten")) {
                 life =
                         Life.of(
@@ -83,5 +85,34 @@ final class LifeSearchTest {
             failed |= life.failed();
         }
         assertFalse(failed);
+    }
+
+    private static List<StepType> chosenSteps() {
+        return Life.stepTypes().stream()
+                .filter(type -> type.name().matches(System.getProperty("life.steps", ".*")))
+                .toList();
+    }
+
+    /** Runs each operation once for each of its crashes, or for a sample of so many. */
+    @Test
+    @EnabledIfSystemProperty(named = "life.crashes", matches = ".+")
+    void operationsSurviveACrashAfterEveryWrite() throws IOException {
+        long seed = Long.getLong("life.seed", 1);
+        int failures = 0;
+        for (StepType type : chosenSteps().stream().filter(StepType::isOperation).toList()) {
+            int servers = Math.max(type.serversMin(), Integer.getInteger("life.servers", 3));
+            Life whole = Life.of(Planner.plan(seed, servers, List.of(type), new PairMatrix(), 1));
+            var crashes = new ArrayList<>(Crash.allOf(whole.writes()));
+            Collections.shuffle(crashes, new SplittableRandom(seed));
+            System.out.printf("%s has %d crashes%n", type, crashes.size());
+            for (Crash crash : Iterables.limit(crashes, Integer.getInteger("life.crashes"))) {
+                Life life = Life.of(whole.plan(), crash);
+                if (life.failed()) {
+                    failures++;
+                    System.out.println(life.save());
+                }
+            }
+        }
+        assertEquals(0, failures);
     }
 }

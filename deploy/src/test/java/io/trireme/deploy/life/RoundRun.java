@@ -26,7 +26,9 @@ import java.util.function.BiConsumer;
 /** One round: its steps are prepared, run at once and settled, and then the cluster is observed. */
 final class RoundRun {
     /** Longer than the timeout of a task that restarts a server. */
-    private static final Duration SETTLE_LIMIT = Duration.ofMinutes(20);
+    private static final Duration OPERATION_LIMIT = Duration.ofMinutes(20);
+
+    private static final Duration SETTLE_LIMIT = Duration.ofMinutes(3);
 
     /** Operations take from milliseconds to minutes here, so a step's variant scales its offset. */
     private static final List<Integer> OFFSET_PERCENTS =
@@ -86,10 +88,16 @@ final class RoundRun {
 
     /** Waits until the cluster is whole, and returns what is not. */
     static List<Observation> settle(World world) throws IOException, InterruptedException {
-        Duration deadline = world.now().plus(SETTLE_LIMIT);
-        for (long millis = 200; ; millis += millis / 3) {
+        Duration start = world.now();
+        Duration deadline = start.plus(SETTLE_LIMIT);
+        for (long millis = 200; ; millis = Math.min(millis + millis / 3, 20_000)) {
             for (Feature feature : world.features()) {
                 feature.repair();
+            }
+            if (world.now().minus(start).compareTo(OPERATION_LIMIT) < 0
+                    && world.members().stream()
+                            .anyMatch(one -> one.runnerUnit().findProcess().isPresent())) {
+                deadline = world.now().plus(SETTLE_LIMIT);
             }
             List<Observation> open = findUnsettled(world);
             if (open.isEmpty() || world.now().compareTo(deadline) > 0) {

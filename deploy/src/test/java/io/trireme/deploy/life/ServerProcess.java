@@ -35,6 +35,7 @@ import io.trireme.store.Store;
 import io.trireme.store.StoreStatus;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -59,6 +60,7 @@ public final class ServerProcess {
     private final List<StatusSource> sources = new ArrayList<>();
     private final CompletableFuture<Throwable> fault = new CompletableFuture<>();
     private final InstantSource clock;
+    private final Instant started = Scheduler.current().now();
     private boolean open;
     private boolean stopping;
     private boolean reopening;
@@ -293,5 +295,9 @@ public final class ServerProcess {
 
     public ObjectReader objects() {
         return objects;
+    }
+
+    Instant started() {
+        return started;
     }
 }

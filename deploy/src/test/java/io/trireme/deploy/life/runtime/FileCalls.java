@@ -42,6 +42,7 @@ public final class FileCalls {
             throw new AssertionError("simulated code must not change " + file);
         }
         T result = change.make();
+        Scheduler.current().changed(file);
         process.wrote(verb + " " + file);
         return result;
     }

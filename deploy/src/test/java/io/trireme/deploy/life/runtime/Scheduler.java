@@ -49,6 +49,7 @@ public final class Scheduler {
     private boolean over;
     private long nanos;
     private long timersCreated;
+    private long configurationChanges;
 
     private record Timer(long due, long number, Runnable action) {}
 
@@ -120,6 +121,15 @@ public final class Scheduler {
     /** The listener may end the process that has written. */
     public void onWrite(BiConsumer<SimulatedProcess, String> listener) {
         writeListener = listener;
+    }
+
+    void changed(Path file) {
+        configurationChanges += file.toString().contains("/etc/") ? 1 : 0;
+    }
+
+    /** The number of changes below any machine's {@code /etc}. */
+    public long configurationChanges() {
+        return configurationChanges;
     }
 
     void wrote(SimulatedProcess process, String what) {

@@ -31,8 +31,8 @@ public final class SystemCalls {
         return SystemCalls::now;
     }
 
-    @Replaces("java.lang.management.ThreadMXBean")
-    public static long getCurrentThreadCpuTime(Object threads) {
+    @Replaces("io.trireme.deploy.loop.RetryLoop")
+    public static long cpuNanos() {
         return 0;
     }
 

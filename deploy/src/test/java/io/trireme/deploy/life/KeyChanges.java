@@ -1,0 +1,92 @@
+package io.trireme.deploy.life;
+
+import io.trireme.chaos.life.Step;
+import io.trireme.chaos.life.check.Observation.OperationResult;
+import io.trireme.chaos.life.plan.StepTypes;
+import io.trireme.client.ApiCall;
+import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.encryption.SecretsRoutes;
+import io.trireme.deploy.encryption.SecretsStatus;
+import io.trireme.deploy.pki.EncryptionKey;
+import io.trireme.deploy.pki.RecoveryKeys;
+import io.trireme.deploy.rotation.RecoveryKeyRotation;
+import io.trireme.deploy.wait.Wait;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The rotations of the data key, the encryption key and the recovery key. */
+record KeyChanges(World world, Rolling rolling) implements Feature {
+    @Override
+    public List<Step> steps() {
+        return List.of(
+                new SimpleStep(
+                        StepTypes.ROTATE_SECRETS,
+                        context -> world.administrator().type(context, () -> rotate(""))),
+                new SimpleStep(
+                        StepTypes.ROTATE_ENCRYPTION_KEY,
+                        context ->
+                                world.administrator().type(context, () -> rotate(distributeKey()))),
+                rolling.step(
+                        StepTypes.ROTATE_RECOVERY_KEY,
+                        KeyChanges::recoveryKey,
+                        _ -> {},
+                        _ -> rolling.operate(RecoveryKeyRotation.KIND, Map.of())));
+    }
+
+    private String distributeKey() throws IOException, InterruptedException {
+        var key = EncryptionKey.generate();
+        for (Machine machine : world.members()) {
+            post(world.administrator().client(machine), SecretsRoutes.KEYS, key.base64());
+        }
+        return key.id();
+    }
+
+    private void rotate(String keyId) throws IOException, InterruptedException {
+        post(world.administrator().client(), SecretsRoutes.ROTATE, keyId);
+        Wait.upTo(Duration.ofSeconds(20))
+                .every(Duration.ofSeconds(1))
+                .until(
+                        "the rotation",
+                        () ->
+                                Administrator.retry(this::status).progress()
+                                        == SecretsStatus.Progress.done);
+    }
+
+    private static void post(AdminClient client, String path, String body)
+            throws IOException, InterruptedException {
+        var _ =
+                client.send(
+                        new ApiCall(
+                                "POST",
+                                path,
+                                new TreeMap<>(),
+                                body.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private SecretsStatus status() throws IOException, InterruptedException {
+        return world.administrator().client().get(SecretsRoutes.STATUS, SecretsStatus.class);
+    }
+
+    private static String recoveryKey(ServerProcess server) throws IOException {
+        return RecoveryKeys.findCurrent(server.machine().pkiDir()).orElseThrow().id();
+    }
+
+    @Override
+    public List<OperationResult> results() throws IOException, InterruptedException {
+        SecretsStatus status = status();
+        boolean done =
+                status.encrypted()
+                        && status.progress() == SecretsStatus.Progress.done
+                        && status.keys().size() == 1
+                        && status.undecryptable().isEmpty();
+        return List.of(
+                new OperationResult("the encryption " + status, done, Map.of()),
+                new OperationResult(
+                        "the recovery key", true, rolling.read(KeyChanges::recoveryKey)));
+    }
+}

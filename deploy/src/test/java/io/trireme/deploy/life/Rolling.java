@@ -1,0 +1,262 @@
+package io.trireme.deploy.life;
+
+import io.trireme.chaos.life.Step;
+import io.trireme.chaos.life.StepContext;
+import io.trireme.chaos.life.check.Observation;
+import io.trireme.chaos.life.check.Observation.OperationResult;
+import io.trireme.chaos.life.plan.StepType;
+import io.trireme.chaos.life.plan.StepTypes;
+import io.trireme.deploy.admin.RejectedException;
+import io.trireme.deploy.life.runtime.Work;
+import io.trireme.deploy.operations.OperationStatus;
+import io.trireme.deploy.operations.Operations;
+import io.trireme.deploy.operations.OperationsClient;
+import io.trireme.deploy.operations.Progress;
+import io.trireme.deploy.report.Problem;
+import io.trireme.deploy.restart.RestartKind;
+import io.trireme.deploy.wait.Wait;
+import io.trireme.store.StoreException;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Predicate;
+
+/**
+ * Rolling operations: the command that starts one, the restart, and the check that an operation did
+ * what its end claims.
+ */
+public final class Rolling implements Feature {
+    /** An administrator watches for so long before looking at the faults. */
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+    private final World world;
+    private final Map<ServerProcess, ServerOperations> servers = new HashMap<>();
+    private Optional<Before> before = Optional.empty();
+
+    /** What a server has of the thing that an operation changes. */
+    interface Reading {
+        String of(ServerProcess server) throws IOException;
+    }
+
+    private record Before(
+            StepContext context,
+            Reading reading,
+            Map<String, String> values,
+            Optional<String> operation,
+            int losses) {}
+
+    Rolling(World world) {
+        this.world = world;
+    }
+
+    @Override
+    public void start(ServerProcess server) {
+        servers.put(server, new ServerOperations(world, server));
+    }
+
+    @Override
+    public List<Step> steps() {
+        return List.of(
+                step(
+                        StepTypes.RESTART,
+                        server -> server.started().toString(),
+                        _ -> {},
+                        _ -> operate(RestartKind.NAME, Map.of())));
+    }
+
+    Step step(
+            StepType type,
+            Reading reading,
+            SimpleStep.Phase preparation,
+            SimpleStep.Phase command) {
+        return new SimpleStep(
+                type,
+                context -> {
+                    preparation.run(context);
+                    before =
+                            Optional.of(
+                                    new Before(
+                                            context,
+                                            reading,
+                                            read(reading),
+                                            findLast().map(OperationStatus::id),
+                                            world.possibleLosses()));
+                },
+                context -> {
+                    if (!world.administrator().type(context, () -> command.run(context))) {
+                        var _ =
+                                Wait.upTo(PATIENCE)
+                                        .reaches(
+                                                () ->
+                                                        findLast()
+                                                                .filter(Rolling::advances)
+                                                                .isEmpty());
+                    }
+                },
+                _ -> {});
+    }
+
+    Map<String, String> read(Reading reading) throws IOException {
+        var values = new TreeMap<String, String>();
+        for (ServerProcess server : world.servers()) {
+            values.put(server.name(), reading.of(server));
+        }
+        return values;
+    }
+
+    /** Starts an operation and watches it, as its command does. */
+    void operate(String kind, Map<String, String> parameters)
+            throws IOException, InterruptedException {
+        watch(submit(kind, parameters), _ -> false);
+    }
+
+    String submit(String kind, Map<String, String> parameters)
+            throws IOException, InterruptedException {
+        OperationsClient client = client();
+        var request = new Operations.Request(kind, parameters, true);
+        var plan = Administrator.retry(() -> client.plan(request));
+        if (plan.steps().isEmpty()) {
+            throw new RejectedException("nothing to do");
+        }
+        var submission =
+                new Operations.Submission(UUID.randomUUID().toString(), request, plan.digest());
+        return Administrator.retry(
+                () -> {
+                    client.submit(submission);
+                    return submission.id();
+                });
+    }
+
+    void watch(String id, Predicate<OperationStatus> enough)
+            throws IOException, InterruptedException {
+        Wait.upTo(PATIENCE)
+                .until(
+                        "the operation",
+                        () ->
+                                findLast()
+                                        .filter(
+                                                one ->
+                                                        one.id().equals(id)
+                                                                && (!advances(one)
+                                                                        || enough.test(one)))
+                                        .isPresent());
+    }
+
+    void control(Operations.Control control) throws IOException, InterruptedException {
+        var _ = Administrator.retry(() -> client().control(control));
+    }
+
+    private OperationsClient client() {
+        return new OperationsClient(world.administrator().client());
+    }
+
+    private static boolean advances(OperationStatus status) {
+        return status.progress().phase().active() && !status.progress().paused();
+    }
+
+    /** The current or last operation, as the Raft leader has it. */
+    Optional<OperationStatus> findLast() {
+        try {
+            return world.servers().stream()
+                    .filter(one -> one.leads() && one.isReady())
+                    .findFirst()
+                    .flatMap(one -> servers.get(one).findStatus());
+        } catch (StoreException _) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Whether the status has a problem with one of these ids, while all members are ready and no
+     * operation runs.
+     */
+    boolean reports(String... ids) {
+        return world.readyServers().size() == world.members().size()
+                && findLast().filter(one -> one.progress().phase().active()).isEmpty()
+                && world.servers().stream()
+                        .filter(ServerProcess::leads)
+                        .flatMap(one -> new Status(world, one).problems().stream())
+                        .map(Problem::id)
+                        .anyMatch(List.of(ids)::contains);
+    }
+
+    /**
+     * Runs the command that the status recommends. The round's own operation is then no longer the
+     * last.
+     */
+    void remedy(String name, Work command) {
+        before = Optional.empty();
+        world.administrator().run(name, command);
+    }
+
+    @Override
+    public void repair() {
+        if (findLast().filter(one -> one.progress().paused()).isPresent()) {
+            world.administrator().run("operation resume", () -> control(Operations.Control.RESUME));
+        }
+    }
+
+    @Override
+    public List<OperationResult> results() throws IOException {
+        boolean idle =
+                findLast().filter(one -> one.progress().phase().active()).isEmpty()
+                        && world.members().stream()
+                                .allMatch(one -> one.runnerUnit().findProcess().isEmpty());
+        return List.of(
+                new OperationResult(
+                        "the operation",
+                        idle,
+                        read(
+                                server ->
+                                        servers.get(server)
+                                                .findStatus()
+                                                .map(OperationStatus::describe)
+                                                .orElse("none"))));
+    }
+
+    /** A finished operation has changed every server, and any other has changed none. */
+    @Override
+    public void observe() throws IOException {
+        Optional<Before> known = before.filter(one -> one.losses() == world.possibleLosses());
+        before = Optional.empty();
+        if (known.isEmpty()) {
+            return;
+        }
+        Before start = known.get();
+        StepType type = start.context().planned().type();
+        boolean finished =
+                findLast()
+                        .filter(
+                                one ->
+                                        !start.operation().equals(Optional.of(one.id()))
+                                                && one.progress().phase()
+                                                        == Progress.Phase.FINISHED)
+                        .isPresent();
+        boolean mayChange =
+                type.equals(StepTypes.RESTART)
+                        || start.context().round().find(StepTypes.COMMAND_TWICE).isPresent();
+        read(start.reading())
+                .forEach(
+                        (server, value) -> {
+                            boolean changed = !value.equals(start.values().get(server));
+                            if (finished ? !changed : (changed && !mayChange)) {
+                                world.observe(
+                                        new Observation.Unrecovered(
+                                                "%s has %s, but %s has %s"
+                                                        .formatted(
+                                                                type,
+                                                                finished
+                                                                        ? "finished"
+                                                                        : "not finished",
+                                                                server,
+                                                                value)));
+                            }
+                        });
+    }
+}
