@@ -27,9 +27,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
 /**
- * A throw-away cluster whose servers fail as separate machines do. It has its own network
- * namespace, also without nodes, and a disk for its off-site archive. As in every local cluster,
- * the servers share one {@code pki-dir}.
+ * A throw-away cluster whose servers fail as separate machines do. Where disks can be mounted,
+ * which needs root, it has one for each server and for the off-site archive, and its own network
+ * namespace even without nodes. As in every local cluster, the servers share one {@code pki-dir}.
  */
 public final class LocalMachines {
     /** The directory of {@code machine.sh} and of the files that it reads. */
