@@ -23,6 +23,7 @@ import java.util.concurrent.FutureTask;
 final class FuseMount implements Closeable {
     private static final int O_RDWR_CLOEXEC = 02000002;
     private static final long MS_NOSUID_NODEV = 6;
+    private static final int NICENESS = -15;
     private static final int MNT_FORCE_DETACH = 3;
 
     private static final MethodHandle OPEN = function("open", JAVA_INT, ADDRESS, JAVA_INT);
@@ -34,6 +35,9 @@ final class FuseMount implements Closeable {
     private static final MethodHandle MOUNT =
             function("mount", JAVA_INT, ADDRESS, ADDRESS, ADDRESS, JAVA_LONG, ADDRESS);
     private static final MethodHandle UNMOUNT = function("umount2", JAVA_INT, ADDRESS, JAVA_INT);
+
+    private static final MethodHandle SET_PRIORITY =
+            function("setpriority", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT);
 
     private final Path directory;
     private final FutureTask<Void> server;
@@ -77,12 +81,24 @@ final class FuseMount implements Closeable {
         try (var arena = Arena.ofConfined()) {
             MemorySegment request = arena.allocate(FuseSession.MESSAGE_BYTES_MAX);
             MemorySegment reply = arena.allocate(FuseSession.MESSAGE_BYTES_MAX);
+            raisePriority();
             boolean mounted = true;
             while (mounted) {
                 mounted = serveOne(device, session, request, reply);
             }
         } finally {
             call(CLOSE, device);
+        }
+    }
+
+    /**
+     * Keeps each request from waiting for a processor, which would make a busy machine's disk slow.
+     */
+    private static void raisePriority() {
+        try {
+            call(SET_PRIORITY, 0, 0, NICENESS);
+        } catch (Errno _) {
+            // A container may forbid it, and the disk works without it.
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -41,7 +42,7 @@ public final class LocalService {
     private final Place place;
     private final List<String> arguments;
     private final ReentrantLock starting = new ReentrantLock();
-    private int stops;
+    private final AtomicInteger stops = new AtomicInteger();
     private long nextStartNanos = System.nanoTime();
     private volatile Optional<Process> child = Optional.empty();
 
@@ -82,10 +83,15 @@ public final class LocalService {
         return () -> countStop(-1);
     }
 
+    /** Whether a stop has not been undone yet. */
+    public boolean isStopped() {
+        return stops.get() > 0;
+    }
+
     private void countStop(int change) {
         starting.lock();
         try {
-            stops += change;
+            stops.addAndGet(change);
             child = Optional.empty();
             nextStartNanos = System.nanoTime();
         } finally {
@@ -115,7 +121,7 @@ public final class LocalService {
     void startIfDue() throws IOException {
         starting.lock();
         try {
-            if (stops == 0
+            if (!isStopped()
                     && System.nanoTime() - nextStartNanos >= 0
                     && !isRunning()
                     && !hasGivenUp()) {

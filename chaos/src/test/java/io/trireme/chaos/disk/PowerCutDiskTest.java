@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -121,6 +122,38 @@ final class PowerCutDiskTest {
     private static void sync(Path path) throws IOException {
         try (var channel = FileChannel.open(path)) {
             channel.force(true);
+        }
+    }
+
+    @Test
+    void fullDiskRejectsGrowthUntilItHasSpace() throws IOException {
+        try (var disk = PowerCutDisk.mount(root)) {
+            Path file = Files.writeString(root.resolve("a"), "old");
+            disk.set(DiskCondition.FULL);
+            assertEquals(0, root.toFile().getUsableSpace());
+            assertThrows(IOException.class, () -> Files.createFile(root.resolve("b")));
+            assertThrows(
+                    IOException.class,
+                    () -> Files.writeString(file, "er", StandardOpenOption.APPEND));
+            Files.writeString(file, "new", StandardOpenOption.WRITE);
+            disk.set(DiskCondition.WORKING);
+            assertEquals(
+                    "newer",
+                    Files.readString(Files.writeString(file, "er", StandardOpenOption.APPEND)));
+        }
+    }
+
+    @Test
+    void unreachableDiskFailsReadsAndKeepsItsFiles() throws IOException {
+        try (var disk = PowerCutDisk.mount(root)) {
+            Path file = Files.writeString(root.resolve("a"), "old");
+            var time = FileTime.fromMillis(1_700_000_000_123L);
+            Files.setLastModifiedTime(file, time);
+            disk.set(DiskCondition.UNREACHABLE);
+            assertThrows(IOException.class, () -> Files.readString(file));
+            disk.set(DiskCondition.WORKING);
+            assertEquals("old", Files.readString(file));
+            assertEquals(time, Files.getLastModifiedTime(file));
         }
     }
 }

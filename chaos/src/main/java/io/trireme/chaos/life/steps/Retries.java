@@ -10,7 +10,7 @@ import java.time.Duration;
 /** Repetition of work that a fault may defeat for a while. */
 final class Retries {
     /** Above the time that five servers need to start on two busy cores. */
-    static final Duration PATIENCE = Duration.ofMinutes(2);
+    static final Duration PATIENCE = Duration.ofMinutes(3);
 
     private static final Duration PAUSE = Duration.ofMillis(400);
 

@@ -2,6 +2,7 @@ package io.trireme.chaos.life.steps;
 
 import io.trireme.chaos.life.StepContext;
 import io.trireme.chaos.life.plan.StepTypes;
+import io.trireme.chaos.targets.ClusterApi;
 import io.trireme.chaos.targets.LocalMachine;
 import io.trireme.chaos.targets.LocalMachines;
 
@@ -77,13 +78,25 @@ record Site(
     void awaitStart(StepContext context, List<LocalMachine> machines) throws InterruptedException {
         Retries.attempt(
                 context,
-                Duration.ofSeconds(40),
+                Retries.PATIENCE,
                 () -> {
-                    for (LocalMachine machine : machines) {
-                        if (!machine.server().hasGivenUp()) {
-                            api.requireReady(machine);
-                        }
+                    for (LocalMachine machine : starting(machines)) {
+                        api.get(machine, ClusterApi.STATUS);
                     }
                 });
+        Retries.attempt(
+                context,
+                Duration.ofSeconds(30),
+                () -> {
+                    for (LocalMachine machine : starting(machines)) {
+                        api.requireReady(machine);
+                    }
+                });
+    }
+
+    private static List<LocalMachine> starting(List<LocalMachine> machines) {
+        return machines.stream()
+                .filter(machine -> !machine.server().isStopped() && !machine.server().hasGivenUp())
+                .toList();
     }
 }

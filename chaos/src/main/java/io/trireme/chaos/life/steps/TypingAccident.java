@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** An accident that happens to every command of the round's operations. */
 record TypingAccident(Site site, StepType type, Kind kind) implements Step {
@@ -53,14 +54,18 @@ record TypingAccident(Site site, StepType type, Kind kind) implements Step {
 
     @Override
     public void prepare(StepContext context) {
+        var commands = new AtomicInteger();
         site.slip()
                 .set(
                         Optional.of(
                                 line -> {
+                                    commands.incrementAndGet();
                                     try {
                                         return kind.type(line, context);
                                     } finally {
-                                        context.end();
+                                        if (commands.decrementAndGet() == 0) {
+                                            context.end();
+                                        }
                                     }
                                 }));
     }
