@@ -169,6 +169,8 @@
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>4.3.0</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>1.5.0</version></dependency>
       <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><version>1.9.3</version></dependency>
+      <!-- Jazzer: coverage-guided fuzzing of our parsers, at night. Not its JUnit extension, which fuzzes only one target in a run. -->
+      <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>0.30.0</version></dependency>
       <!-- jetcd: etcd's Java client, a peer in tests of the store's etcd API. -->
       <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><version>0.8.7</version></dependency>
       <dependency><groupId>io.etcd</groupId><artifactId>jetcd-grpc</artifactId><version>0.8.7</version></dependency>

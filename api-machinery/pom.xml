@@ -21,6 +21,7 @@
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-networking</artifactId><optional>true</optional></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <resources>
@@ -34,7 +35,7 @@
         <executions>
           <execution>
             <id>recordings</id><phase>package</phase><goals><goal>test-jar</goal></goals>
-            <configuration><includes><include>io/trireme/api/*Recordings.class</include><include>io/trireme/api/Checksums.class</include></includes></configuration>
+            <configuration><includes><include>io/trireme/api/*Recordings.class</include><include>io/trireme/api/Checksums.class</include><include>io/trireme/api/fuzz/*</include></includes></configuration>
           </execution>
         </executions>
       </plugin>

@@ -40,6 +40,9 @@
     <dependency><groupId>io.trireme</groupId><artifactId>serving</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <!-- For its disk that loses power. -->
     <dependency><groupId>io.trireme</groupId><artifactId>chaos</artifactId><scope>test</scope></dependency>
+    <!-- For the fuzz targets. -->
+    <dependency><groupId>io.trireme</groupId><artifactId>api-machinery</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

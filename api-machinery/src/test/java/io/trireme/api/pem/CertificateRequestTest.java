@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 
 /** The requests were made by {@code openssl req -new}, with keys that were thrown away. */
 class CertificateRequestTest {
-    private static byte[] file(String name) throws IOException {
+    static byte[] file(String name) throws IOException {
         try (var in = CertificateRequestTest.class.getResourceAsStream(name + ".csr")) {
             return in.readAllBytes();
         }

@@ -21,7 +21,7 @@ import java.util.List;
 
 final class PemTest {
     /** Of openssl req -x509 -newkey ed25519 -subj /CN=a, and /CN=b. */
-    private static final String A =
+    static final String A =
             """
             -----BEGIN CERTIFICATE-----
             MIIBLjCB4aADAgECAhRAIArfRc081fwK8p2Key7xRAe6LzAFBgMrZXAwDDEKMAgG
@@ -51,7 +51,7 @@ final class PemTest {
         return text.getBytes(US_ASCII);
     }
 
-    private static String block(String type, byte[] der) {
+    static String block(String type, byte[] der) {
         var base64 = Base64.getMimeEncoder(64, bytes("\n")).encodeToString(der);
         return "-----BEGIN " + type + "-----\n" + base64 + "\n-----END " + type + "-----\n";
     }

@@ -92,10 +92,11 @@ record SealedSecrets(
 
     /** The content of the file. */
     byte[] seal() {
-        byte[] sealed =
-                findRecoveryKey()
-                        .orElseThrow()
-                        .seal(HEADER, JsonMapper.shared().writeValueAsBytes(this));
+        return seal(findRecoveryKey().orElseThrow(), JsonMapper.shared().writeValueAsBytes(this));
+    }
+
+    static byte[] seal(RecoveryKey key, byte[] json) {
+        byte[] sealed = key.seal(HEADER, json);
         return ByteBuffer.allocate(HEADER.length + sealed.length).put(HEADER).put(sealed).array();
     }
 

@@ -71,7 +71,7 @@ class FilledObjectsTest {
         checksums.assertMatch("encodings.txt");
     }
 
-    private static ObjectNode filled(String definition) {
+    static ObjectNode filled(String definition) {
         return (ObjectNode) value(SchemaCatalog.builtIn().require(definition), "");
     }
 

@@ -21,7 +21,7 @@ final class ArchiveFileTest {
 
     @TempDir private Path directory;
 
-    private static byte[] tar(String... namesAndContents) throws IOException {
+    static byte[] tar(String... namesAndContents) throws IOException {
         var out = new ByteArrayOutputStream();
         for (int i = 0; i < namesAndContents.length; i += 2) {
             Tar.write(
@@ -33,12 +33,12 @@ final class ArchiveFileTest {
         return out.toByteArray();
     }
 
-    private static byte[] saved() throws IOException {
+    static byte[] saved() throws IOException {
         return tar(
                 "./manifest.json", "[{`RepoTags`:[`app:1`,`a.example/b`]}]", "l", "x".repeat(999));
     }
 
-    private static byte[] gzip(byte[] plain) throws IOException {
+    static byte[] gzip(byte[] plain) throws IOException {
         var out = new ByteArrayOutputStream();
         try (var zip = new GZIPOutputStream(out)) {
             zip.write(plain);
