@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 
 final class PemTest {
     /** Of openssl req -x509 -newkey ed25519 -subj /CN=a, and /CN=b. */
@@ -177,5 +178,21 @@ final class PemTest {
     void badOneAmongGoodOnesIsRefused() {
         var bad = block("CERTIFICATE", HexFormat.of().parseHex("3003020100"));
         assertThrows(IllegalArgumentException.class, () -> Pem.certificates(bytes(A + bad)));
+    }
+
+    @Test
+    void deeplyNestedElementsAreRejected() {
+        byte[] der = HexFormat.of().parseHex("3080".repeat(50_000));
+        byte[] pem = bytes(block("CERTIFICATE", der));
+
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> CertificateRequest.parse(bytes(block("CERTIFICATE REQUEST", der))));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> Pem.publicKeys(bytes(block("PUBLIC KEY", der))));
+        assertThrows(IllegalArgumentException.class, () -> Pem.certificates(pem));
+        assertEquals(List.of(), PeerCertificates.bundle(pem));
+        assertEquals(Optional.of("x509: malformed certificate"), IssuedCertificates.fault(pem));
     }
 }
