@@ -7,6 +7,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamWriteConstraints;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonWriteFeature;
@@ -24,12 +25,21 @@ public final class Json {
     /** Objects and lists inside each other. Kubernetes stops at 10,000; no known kind needs 100. */
     public static final int DEPTH_MAX = 500;
 
+    /** The limit for a list, a watch event or a review, which adds levels around an object. */
+    public static final int WRAPPED_DEPTH_MAX = DEPTH_MAX + 16;
+
+    private static final int NAME_BYTES_MAX = StreamReadConstraints.DEFAULT_MAX_NAME_LEN;
+
     static final String TOO_DEEP = "exceeded max depth";
 
     private static final JsonFactory FACTORY =
             JsonFactory.builder()
                     .streamReadConstraints(
                             StreamReadConstraints.builder().maxNestingDepth(DEPTH_MAX).build())
+                    .streamWriteConstraints(
+                            StreamWriteConstraints.builder()
+                                    .maxNestingDepth(WRAPPED_DEPTH_MAX)
+                                    .build())
                     // As Go escapes control characters.
                     .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
                     .build();
@@ -63,6 +73,43 @@ public final class Json {
     /** Compact, in the order of the fields, UTF-8. */
     public static byte[] write(JsonNode value) {
         return MAPPER.writeValueAsBytes(value);
+    }
+
+    /**
+     * Rejects a tree whose JSON {@link #parse} would reject. Protobuf, YAML, patches and managed
+     * fields can all produce one.
+     *
+     * @throws ApiStatusException 400
+     */
+    public static void requireReadable(JsonNode value) {
+        requireReadable(value, 1);
+    }
+
+    private static void requireReadable(JsonNode value, int depth) {
+        if (!value.isContainer()) {
+            return;
+        }
+        if (depth > DEPTH_MAX) {
+            throw malformed(TOO_DEEP);
+        }
+        for (String name : value.propertyNames()) {
+            // A character takes at most three bytes.
+            if (name.length() > NAME_BYTES_MAX / 3) {
+                requireReadable(name);
+            }
+        }
+        for (JsonNode child : value) {
+            requireReadable(child, depth + 1);
+        }
+    }
+
+    private static void requireReadable(String name) {
+        try {
+            parse(write(MAPPER.createObjectNode().putNull(name)));
+        } catch (ApiStatusException _) {
+            throw malformed(
+                    "a field name, map key or list key has more than " + NAME_BYTES_MAX + " bytes");
+        }
     }
 
     /** Parses a whole body with {@code reader} and checks that nothing follows. */

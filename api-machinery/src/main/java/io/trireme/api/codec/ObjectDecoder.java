@@ -90,6 +90,7 @@ public final class ObjectDecoder {
      *     number into Go struct field ConfigMap.data of type string}
      */
     public static Decoded conform(ObjectNode tree, Schema schema) {
+        Json.requireReadable(tree);
         StrictErrors errors = new StrictErrors();
         if (isCustom(schema)) {
             ObjectNode object = tree.deepCopy();

@@ -69,4 +69,25 @@ final class LimitsTest {
                 + "x".repeat(sizeBytes)
                 + "\"}}";
     }
+
+    /** The managed fields name each element of a list by its key. */
+    @Test
+    void objectThatCouldNotBeReadAgainIsNotStored() throws InterruptedException {
+
+        String path = "/api/v1/namespaces/default/podtemplates";
+        String template =
+                """
+    {"metadata": {"name": "a"}, "template": {"spec": {"containers": [
+      {"name": "c", "image": "i", "env": [{"name": "%s"}]}]}}}
+    """
+                        .formatted("A".repeat(60_000));
+
+        var answer = registry.call("POST", path, template);
+
+        assertEquals(400, answer.status());
+        assertEquals(
+                "a field name, map key or list key has more than 50000 bytes",
+                answer.text("/message"));
+        assertEquals(404, registry.get(path + "/a").status());
+    }
 }

@@ -95,6 +95,7 @@ public final class Trees {
      * fields of built-in kinds stand as Go writes them.
      */
     public static byte[] stored(ObjectNode object) {
+        Json.requireReadable(object);
         return Json.write(arranged(ordered(object)));
     }
 
