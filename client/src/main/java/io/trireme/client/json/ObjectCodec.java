@@ -8,9 +8,12 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.model.jackson.GoCompatibilityModule;
 import io.fabric8.kubernetes.model.jackson.Jackson2JdkTypesModule;
 import io.fabric8.kubernetes.model.jackson.UnmatchedFieldTypeModule;
+import io.trireme.api.codec.Json;
 import io.trireme.api.codec.WithoutManagedFields;
 
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectReader;
@@ -36,7 +39,13 @@ public final class ObjectCodec {
     private ObjectCodec() {}
 
     private static JsonMapper mapper() {
-        return JsonMapper.builderWithJackson2Defaults()
+        var limits =
+                StreamReadConstraints.builder().maxNestingDepth(Json.WRAPPED_DEPTH_MAX).build();
+        return JsonMapper.builder(
+                        JsonFactory.builderWithJackson2Defaults()
+                                .streamReadConstraints(limits)
+                                .build())
+                .configureForJackson2()
                 .addModule(new Jackson2JdkTypesModule())
                 .addModule(new GoCompatibilityModule())
                 .addModule(new UnmatchedFieldTypeModule())

@@ -13,10 +13,12 @@ import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.apps.ControllerRevision;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.trireme.api.codec.Json;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.WatchedEvent;
 
@@ -175,5 +177,24 @@ class ObjectCodecTest {
 
         assertEquals(Map.of("managedFields", List.of("north")), plot.getAdditionalProperties());
         assertEquals(List.of(), plot.getMetadata().getManagedFields());
+    }
+
+    @Test
+    void deepestObjectThatAServerAcceptsIsReadInAListAndAWatch() {
+        int levels = Json.DEPTH_MAX - 1;
+        String object =
+                "{\"metadata\":{\"name\":\"a\"},\"data\":"
+                        + "{\"a\":".repeat(levels)
+                        + "1"
+                        + "}".repeat(levels + 1);
+        JsonNode data = Json.parse(object.getBytes(UTF_8)).get("data");
+        byte[] list = ("{\"items\":[" + object + "]}").getBytes(UTF_8);
+        byte[] event = ("{\"type\":\"ADDED\",\"object\":" + object + "}").getBytes(UTF_8);
+
+        var listed = ListReader.read(list, ControllerRevision.class).items().getFirst();
+        var watched = WatchEventReader.read(event, ControllerRevision.class).object();
+
+        assertEquals(data, ObjectCodec.toTree(listed).get("data"));
+        assertEquals(listed, watched);
     }
 }
