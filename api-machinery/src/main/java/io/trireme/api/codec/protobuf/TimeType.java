@@ -41,7 +41,7 @@ enum TimeType implements MessageType {
             // Seconds only, even where a client sent more: JSON could not show it.
             var time = Instant.ofEpochSecond(seconds, this == MICROS ? nanos : 0);
             return NODES.stringNode(format.format(time));
-        } catch (DateTimeException _) {
+        } catch (DateTimeException | ArithmeticException _) {
             throw new ProtobufFormatException("proto: time out of range");
         }
     }

@@ -18,6 +18,8 @@ final class WireReader {
     static final int END_GROUP = 4;
     static final int FIXED32 = 5;
 
+    private static final int FIELD_NUMBER_MAX = (1 << 29) - 1;
+
     private final byte[] bytes;
     private final int end;
     private final int depth;
@@ -51,7 +53,8 @@ final class WireReader {
             throw new ProtobufFormatException(
                     "proto: %s: illegal tag %d (wire type %d)".formatted(message, number, tag));
         }
-        return number << 3 | type;
+        // The shift would turn a larger number into that of a known field.
+        return Math.min(number, FIELD_NUMBER_MAX) << 3 | type;
     }
 
     long varint() {

@@ -176,6 +176,41 @@ class ProtobufBodyTest {
         assertEquals("exceeded max depth", refused.getMessage());
     }
 
+    @Test
+    void depthOfEmbeddedJsonAddsToThatOfTheObject() {
+        var sent = JsonNodeFactory.instance.objectNode();
+        sent.set("data", json("{\"a\":".repeat(Json.DEPTH_MAX) + "1" + "}".repeat(Json.DEPTH_MAX)));
+        byte[] body = ObjectMessage.require("io.k8s.api.apps.v1.ControllerRevision").write(sent);
+
+        var rejected =
+                assertThrows(
+                        ApiStatusException.class,
+                        () -> Json.write(decode(body, "apps/v1", "ControllerRevision")));
+
+        assertTrue(rejected.status().message().endsWith("exceeded max depth"));
+    }
+
+    @Test
+    void timeThatOverflowsIsRejected() {
+        var out = new WireWriter();
+        out.varintField(2, Integer.MAX_VALUE);
+        out.varintField(1, Long.MAX_VALUE);
+        var in = WireReader.of(out.toByteArray(), 0);
+
+        var rejected = assertThrows(ProtobufFormatException.class, () -> TimeType.MICROS.read(in));
+
+        assertEquals("proto: time out of range", rejected.getMessage());
+    }
+
+    @Test
+    void hugeFieldNumberIsNotTakenForAKnownOne() {
+        // Field 2^29 + 4 is true. Field 4 would be "immutable".
+        byte[] body =
+                new Envelope("v1", "ConfigMap", HexFormat.of().parseHex("a08080801001")).seal();
+
+        assertTrue(decode(body, "v1", "ConfigMap").path("immutable").isMissingNode());
+    }
+
     @Provide
     static Arbitrary<byte[]> damagedPods() throws IOException {
         byte[] pod =
