@@ -3,11 +3,16 @@ package io.trireme.store.core;
 import io.trireme.store.Bytes;
 
 import java.util.Arrays;
+import java.util.function.Function;
 
 /** Reads what {@link ByteWriter} wrote; bytes that it cannot have written break the invariant. */
 public final class ByteReader {
+    /** Above the depth of any valid command, and far below what a stack holds. */
+    private static final int DEPTH_MAX = 64;
+
     private final byte[] array;
     private int position;
+    private int depth;
 
     public ByteReader(Bytes bytes) {
         array = bytes.array();
@@ -50,6 +55,26 @@ public final class ByteReader {
         int length = readCount();
         position += length;
         return Bytes.wrap(Arrays.copyOfRange(array, position - length, position));
+    }
+
+    /** Reads a part of a recursive structure. */
+    <T> T readNested(Function<ByteReader, T> reader) {
+        Invariant.check(++depth <= DEPTH_MAX, "the bytes are nested too deeply");
+        T value = reader.apply(this);
+        depth--;
+        return value;
+    }
+
+    /** Reads all that remains. A value that its own type rejects breaks the invariant too. */
+    <T> T readToEnd(Function<ByteReader, T> reader) {
+        try {
+            T value = reader.apply(this);
+            requireEnd();
+            return value;
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            throw new Invariant.BrokenInvariantException(
+                    "the bytes hold an invalid value: " + e.getMessage());
+        }
     }
 
     public void requireEnd() {

@@ -79,13 +79,14 @@ public final class EntryCodec {
     }
 
     public static Entry decodeEntry(Bytes bytes) {
-        var in = new ByteReader(bytes);
+        return new ByteReader(bytes).readToEnd(EntryCodec::readEntry);
+    }
+
+    private static Entry readEntry(ByteReader in) {
         requireFormat(in);
         UUID client = readUuid(in);
         long sequence = in.readLong();
-        var entry = new Entry(client, sequence, readList(in, EntryCodec::readCommand));
-        in.requireEnd();
-        return entry;
+        return new Entry(client, sequence, readList(in, EntryCodec::readCommand));
     }
 
     /**
@@ -135,17 +136,17 @@ public final class EntryCodec {
     }
 
     public static EntryReply decodeReply(Bytes bytes) {
-        var in = new ByteReader(bytes);
+        return new ByteReader(bytes).readToEnd(EntryCodec::readReply);
+    }
+
+    private static EntryReply readReply(ByteReader in) {
         requireFormat(in);
         int tag = in.readByte();
-        EntryReply reply =
-                switch (tag) {
-                    case 1 -> new EntryReply.Applied(readList(in, EntryCodec::readOutcome));
-                    case 2 -> new EntryReply.Expired();
-                    default -> throw unknown("reply", tag);
-                };
-        in.requireEnd();
-        return reply;
+        return switch (tag) {
+            case 1 -> new EntryReply.Applied(readList(in, EntryCodec::readOutcome));
+            case 2 -> new EntryReply.Expired();
+            default -> throw unknown("reply", tag);
+        };
     }
 
     static void writeCommand(ByteWriter out, Command command) {

@@ -31,14 +31,14 @@ final class GuardCodec {
     }
 
     static Command.Guarded read(ByteReader in) {
-        return new Command.Guarded(readCaller(in), EntryCodec.readCommand(in));
+        return new Command.Guarded(readCaller(in), in.readNested(EntryCodec::readCommand));
     }
 
     /** As it was when the deletions that show what they delete were listed beside the command. */
     static Command.Guarded readListing(ByteReader in) {
         Caller caller = readCaller(in);
         EntryCodec.readList(in, from -> new KeyRange(from.readBytes(), from.readBytes()));
-        return new Command.Guarded(caller, EntryCodec.readCommand(in));
+        return new Command.Guarded(caller, in.readNested(EntryCodec::readCommand));
     }
 
     private static Caller readCaller(ByteReader in) {

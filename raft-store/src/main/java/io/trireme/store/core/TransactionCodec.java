@@ -184,7 +184,7 @@ final class TransactionCodec {
                     new Operation.Get(
                             readRange(in), RangeOptionsCodec.read(in, (int) in.readSize()));
             case 4 -> new Operation.Put(in.readBytes(), in.readBytes(), readOptions(in));
-            case 5 -> new Operation.Nested(read(in));
+            case 5 -> new Operation.Nested(in.readNested(TransactionCodec::read));
             default -> throw unknown("operation", tag);
         };
     }
@@ -264,7 +264,7 @@ final class TransactionCodec {
                 yield new OperationResult.Got(entries, (tag == 3) == count > entries.size(), count);
             }
             case 4 -> new OperationResult.Stored(Optional.of(readKeyValue(in)));
-            case 5 -> new OperationResult.Nested(readOutcome(in));
+            case 5 -> new OperationResult.Nested(in.readNested(TransactionCodec::readOutcome));
             default -> throw unknown("result", tag);
         };
     }
