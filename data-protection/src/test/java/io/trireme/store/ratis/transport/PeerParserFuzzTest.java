@@ -29,6 +29,7 @@ import io.trireme.store.health.HealthMessage;
 import io.trireme.store.health.HealthReport;
 import io.trireme.store.health.Signal;
 import io.trireme.store.health.Symptom;
+import io.trireme.store.ratis.leader.ReadIndexResponse;
 
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -43,6 +44,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -94,6 +96,9 @@ final class PeerParserFuzzTest implements FuzzSuite {
                         1000);
         return List.of(
                 frame(Calls.VERSION.reply(), MemberVersion.FIRST_RELEASE),
+                frame(
+                        ReadIndexResponse.CALL.reply(),
+                        new ReadIndexResponse(1, true, 2, List.of(Set.of("s1")))),
                 frame(Calls.HEALTH.request(), new HealthMessage("cluster", "s1", List.of(report))),
                 frame(
                         Calls.HISTORY.request(),

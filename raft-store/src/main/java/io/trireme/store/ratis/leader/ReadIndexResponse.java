@@ -3,8 +3,11 @@ package io.trireme.store.ratis.leader;
 import io.trireme.store.Bytes;
 import io.trireme.store.core.ByteReader;
 import io.trireme.store.core.ByteWriter;
+import io.trireme.store.ratis.transport.Call;
+import io.trireme.store.ratis.transport.Calls;
 
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
@@ -31,6 +34,15 @@ import java.util.TreeSet;
  */
 public record ReadIndexResponse(
         long term, boolean leads, long committed, List<Set<String>> voters) {
+
+    /** {@link Calls#STANDING} with its reply decoded. */
+    public static final Call<RaftRpcRequestProto, ReadIndexResponse> CALL =
+            new Call<>(
+                    Calls.STANDING.kind(),
+                    Calls.STANDING.request(),
+                    Calls.STANDING
+                            .reply()
+                            .map(ReadIndexResponse::encode, ReadIndexResponse::decode));
 
     /** How a member stands now. */
     static ReadIndexResponse of(RaftServer.Division division) {

@@ -78,9 +78,7 @@ public final class PeerReports implements AutoCloseable {
                 return new Report(report);
             }
         }
-        var raft =
-                ReadIndexResponse.decode(
-                        peers.call(member.address(), Calls.STANDING, head(member), limit));
+        var raft = peers.call(member.address(), ReadIndexResponse.CALL, head(member), limit);
         return new RaftOnly(version, raft.term(), raft.leads(), raft.committed());
     }
 

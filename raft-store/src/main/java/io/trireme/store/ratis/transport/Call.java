@@ -39,7 +39,12 @@ public record Call<Q, A>(int kind, Codec<Q> request, Codec<A> reply) {
         }
 
         T decode(Frame frame) throws IOException {
-            return decoder.decode(frame.body().array());
+            try {
+                return decoder.decode(frame.body().array());
+            } catch (RuntimeException e) {
+                // Ratis' converters and our records reject values with many kinds of exceptions.
+                throw new IOException("a peer sent a malformed message: " + e.getMessage(), e);
+            }
         }
     }
 

@@ -203,6 +203,18 @@ final class PeerTransportTest {
     }
 
     @Test
+    void aMalformedReplyFailsItsCallAsAnIoError() throws Exception {
+        var call = new Call<>(ECHO.kind(), BYTES, Calls.VERSION.reply());
+
+        assertEquals(
+                "a peer sent a malformed message: the bytes end too early",
+                assertInstanceOf(
+                                IOException.class,
+                                failure(client.begin(address(), call, HELLO, LONG)))
+                        .getMessage());
+    }
+
+    @Test
     void aRefusedPromotionKeepsItsType() throws Exception {
         var call = hold();
         held.take().completeExceptionally(new LearnerLagsException("m4 lags"));
