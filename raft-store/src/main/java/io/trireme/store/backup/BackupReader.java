@@ -211,8 +211,11 @@ public final class BackupReader {
         if (size > sizeBytes - BackupFormat.DIGEST_BYTES - position) {
             throw truncated();
         }
-        byte[] rest = new byte[size];
-        in.readFully(rest);
+        // A compressed backup only claims its size, so take memory as the bytes arrive.
+        byte[] rest = in.readNBytes(size);
+        if (rest.length < size) {
+            throw truncated();
+        }
         position += size;
         return ByteBuffer.wrap(rest);
     }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
+
 import io.trireme.store.Backup;
 import io.trireme.store.Bytes;
 import io.trireme.store.ClusterVersion;
@@ -30,7 +32,9 @@ import io.trireme.store.memory.InMemoryStore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -312,5 +316,26 @@ class BackupFileTest {
         assertTrue(refused.getMessage().startsWith(file + " is "), refused.getMessage());
         assertTrue(refused.getMessage().contains(why), refused.getMessage());
         assertFalse(refused.getMessage().contains("\n"), refused.getMessage());
+    }
+
+    @Test
+    void aClaimedRecordSizeTakesNoMemory() throws IOException {
+        byte[] content =
+                ByteBuffer.wrap(small())
+                        .putInt(FIRST_RECORD_AT + 1, BackupFormat.RECORD_BYTES_MAX)
+                        .array();
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        assertThrows(
+                BackupFileException.class,
+                () ->
+                        BackupReader.read(
+                                folder,
+                                new ByteArrayInputStream(content),
+                                (1L << 30) + BackupFormat.DIGEST_BYTES,
+                                null));
+
+        assertTrue(threads.getCurrentThreadAllocatedBytes() - before < 16 << 20);
     }
 }
