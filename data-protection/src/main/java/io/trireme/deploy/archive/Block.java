@@ -21,10 +21,17 @@ import java.util.zip.Inflater;
 record Block(long after, long last, Instant time, int count, Part keys, Part values) {
     static final int HEADER_BYTES = 3 * Long.BYTES + 8 * Integer.BYTES;
 
+    /** Deflate encodes at most 258 bytes in two bits (RFC 1951). */
+    private static final long EXPANSION_MAX = 1032;
+
     /** A compressed part of a block. */
     record Part(int sizeBytes, int plainBytes, int checksum) {
         private static Part read(ByteBuffer in) {
             return new Part(in.getInt(), in.getInt(), in.getInt());
+        }
+
+        private boolean isPossible() {
+            return plainBytes >= 0 && plainBytes <= EXPANSION_MAX * sizeBytes;
         }
 
         boolean matches(byte[] stored) {
@@ -52,7 +59,7 @@ record Block(long after, long last, Instant time, int count, Part keys, Part val
         return (long) HEADER_BYTES + keys.sizeBytes + values.sizeBytes;
     }
 
-    /** Empty if the checksum is wrong. */
+    /** Empty if the checksum is wrong or a size is impossible. */
     static Optional<Block> parse(byte[] header) {
         var in = ByteBuffer.wrap(header);
         var block =
@@ -64,6 +71,8 @@ record Block(long after, long last, Instant time, int count, Part keys, Part val
                         Part.read(in),
                         Part.read(in));
         return in.getInt() == crc(header, HEADER_BYTES - Integer.BYTES)
+                        && block.keys.isPossible()
+                        && block.values.isPossible()
                 ? Optional.of(block)
                 : Optional.empty();
     }

@@ -5,6 +5,7 @@ import io.trireme.store.KeyRange;
 import io.trireme.store.KeyValue;
 import io.trireme.store.Revision;
 import io.trireme.store.core.ByteReader;
+import io.trireme.store.core.Invariant;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -87,6 +88,14 @@ final class SegmentReader implements AutoCloseable {
 
     /** The block's changes of these keys. */
     List<ArchivedChange> changes(KeyRange range) throws IOException {
+        try {
+            return decode(range);
+        } catch (Invariant.BrokenInvariantException | IllegalArgumentException e) {
+            throw new DamagedFileException(file.name(), "has a malformed block: " + e.getMessage());
+        }
+    }
+
+    private List<ArchivedChange> decode(KeyRange range) throws IOException {
         ByteReader keys = inflate(block.keys(), 0);
         ByteReader values = null;
         int valuesRead = 0;
@@ -117,6 +126,7 @@ final class SegmentReader implements AutoCloseable {
                 }
             }
         }
+        keys.requireEnd();
         return changes;
     }
 
@@ -138,6 +148,9 @@ final class SegmentReader implements AutoCloseable {
     }
 
     private byte[] read(long from, int length) throws IOException {
+        if (length > in.length() - from) {
+            throw new DamagedFileException(file.name());
+        }
         byte[] bytes = new byte[length];
         try {
             in.seek(from);
