@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.time.format.ResolverStyle;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Objects;
@@ -21,6 +22,7 @@ import java.util.regex.Pattern;
 record ArchiveFile(Kind kind, long after, long last, Instant time, long sizeBytes, String label) {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT)
+                    .withResolverStyle(ResolverStyle.STRICT)
                     .withZone(ZoneOffset.UTC);
     private static final Pattern NAME =
             Pattern.compile(

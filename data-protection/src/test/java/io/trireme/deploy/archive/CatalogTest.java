@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 final class CatalogTest {
     private static ArchiveFile full(long revision) {
@@ -57,5 +58,12 @@ final class CatalogTest {
         assertEquals(
                 List.of(full(30), changes(30, 35)),
                 THREE.without(THREE.planExpired(_ -> false, 0)::contains).files());
+    }
+
+    @Test
+    void nameWithAnImpossibleDateIsNotListedUnderAnotherName() {
+        String name = "full-%019d-%019d-20260231T000000.000Z".formatted(1, 1);
+
+        assertEquals(Optional.empty(), ArchiveFile.parse(name, 0));
     }
 }
