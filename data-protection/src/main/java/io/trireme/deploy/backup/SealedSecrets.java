@@ -12,6 +12,7 @@ import io.trireme.deploy.pki.RecoveryKeys;
 import io.trireme.deploy.pki.SharedSecrets;
 import io.trireme.deploy.settings.stored.ConfiguredFiles;
 
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
@@ -21,8 +22,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -47,6 +51,9 @@ record SealedSecrets(
     private static final int FILE_BYTES_MAX = 32 << 20;
 
     SealedSecrets {
+        Objects.requireNonNull(clusterId, "clusterId");
+        files = new TreeMap<>(Map.copyOf(files));
+        settings = new TreeMap<>(Map.copyOf(settings));
         names = names == null ? List.of() : List.copyOf(names);
         retiredKeys = retiredKeys == null ? List.of() : List.copyOf(retiredKeys);
     }
@@ -118,8 +125,7 @@ record SealedSecrets(
         }
         try (var in = Files.newInputStream(file)) {
             if (!Arrays.equals(in.readNBytes(HEADER.length), HEADER)) {
-                throw new ConfigException(
-                        file + " is not a backup's secrets in a format that this version reads");
+                throw unknownFormat(file);
             }
             Optional<byte[]> json = keys.unseal(HEADER, in.readNBytes(FILE_BYTES_MAX));
             if (json.isEmpty()) {
@@ -127,8 +133,22 @@ record SealedSecrets(
                         "%s was sealed with another recovery key, or is damaged; tried %s. Repeat --recovery-key for each key that the cluster has had"
                                 .formatted(file, String.join(", ", keys.ids())));
             }
-            return JsonMapper.shared().readValue(json.get(), SealedSecrets.class);
+            return parse(json.get()).orElseThrow(() -> unknownFormat(file));
         }
+    }
+
+    private static Optional<SealedSecrets> parse(byte[] json) {
+        try {
+            return Optional.ofNullable(JsonMapper.shared().readValue(json, SealedSecrets.class));
+        } catch (JacksonException _) {
+            // Its message may quote a key.
+            return Optional.empty();
+        }
+    }
+
+    private static ConfigException unknownFormat(Path file) {
+        return new ConfigException(
+                file + " is not a backup's secrets in a format that this version reads");
     }
 
     String digest() {

@@ -31,6 +31,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -291,5 +293,23 @@ final class RestorePointTest {
                 "through archive-url",
                 () -> drill.requireCompatible(config(fresh, "--archive-url=/production")));
         assertTrue(ConfigKeys.all().containsAll(Drill.SETTINGS));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "null", "{}", "{\"files\":hunter2}"})
+    void malformedSecretsAreRejectedWithoutQuotingThem(String json) throws IOException {
+        Path file =
+                Files.write(
+                        fresh.resolve("secrets"),
+                        SealedSecrets.seal(key, Bytes.utf8(json).array()));
+
+        var error =
+                assertThrows(
+                        ConfigException.class,
+                        () -> SealedSecrets.read(file, RecoveryKeys.of(key)));
+
+        assertEquals(
+                file + " is not a backup's secrets in a format that this version reads",
+                error.getMessage());
     }
 }
