@@ -141,13 +141,16 @@ final class BoltFile {
         }
 
         void page(long id, int depth) throws IOException {
-            if (id < 2 || id >= meta.pages || depth > DEPTH_MAX || ++visited > meta.pages) {
+            if (id < 2 || id >= meta.pages || depth > DEPTH_MAX) {
                 throw damaged("its tree has a wrong reference to page " + id);
             }
             long position = id * meta.pageBytes;
             ByteBuffer header = buffer(position, HEADER_BYTES);
             long pages = 1 + unsigned(header, 12);
-            require(header.getLong(0) == id && id + pages <= meta.pages, position);
+            visited += pages;
+            require(
+                    header.getLong(0) == id && id + pages <= meta.pages && visited <= meta.pages,
+                    position);
             elements(new Extent(position, pages * meta.pageBytes), depth);
         }
 
@@ -160,14 +163,22 @@ final class BoltFile {
             require(HEADER_BYTES + tableBytes <= page.length, page.position);
             long start = page.position + HEADER_BYTES;
             ByteBuffer table = buffer(start, tableBytes);
+            long end = start + tableBytes;
             for (int at = 0; at < tableBytes; at += ELEMENT_BYTES) {
+                int keyAt = flags == BRANCH ? at : at + 4;
+                var key =
+                        new Extent(start + at + unsigned(table, keyAt), unsigned(table, keyAt + 4));
+                // bbolt leaves no gap after the table or between entries, so a gap or an overlap
+                // shows a damaged count or size.
+                require(key.position == end, page.position);
                 if (flags == BRANCH) {
+                    end = key.end();
                     page(table.getLong(at + 8), depth + 1);
                     continue;
                 }
-                var key = new Extent(start + at + unsigned(table, at + 4), unsigned(table, at + 8));
                 var value = new Extent(key.end(), unsigned(table, at + 12));
                 require(key.length <= KEY_BYTES_MAX && value.end() <= page.end(), page.position);
+                end = value.end();
                 Bytes next = Bytes.wrap(read(key));
                 require(next.compareTo(previous) > 0, page.position);
                 previous = next;

@@ -1,5 +1,7 @@
 package io.trireme.deploy.importing;
 
+import com.google.common.io.ByteStreams;
+
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.store.KeyValue;
 
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.zip.CRC32;
+import java.util.zip.CheckedInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
@@ -87,14 +90,10 @@ record SnapshotFile(Path file) implements Source {
             var crc = new CRC32();
             try (var in = zip.getInputStream(entry);
                     var out = Files.newOutputStream(target)) {
-                for (long rest = entry.getSize(); rest > 0; rest -= BUFFER_BYTES) {
-                    byte[] part = in.readNBytes((int) Math.min(rest, BUFFER_BYTES));
-                    crc.update(part);
-                    out.write(part);
-                }
+                ByteStreams.limit(new CheckedInputStream(in, crc), entry.getSize()).transferTo(out);
             }
-            if (crc.getValue() != entry.getCrc()) {
-                throw new ZipException("wrong checksum");
+            if (crc.getValue() != entry.getCrc() || Files.size(target) != entry.getSize()) {
+                throw new ZipException("wrong checksum or size");
             }
             return target;
         } catch (ZipException | EOFException e) {
