@@ -34,7 +34,7 @@ final class TestSnapshots {
 
     /** A database in which {@code a} and {@code b} were put, and then {@code a} was deleted. */
     static byte[] database() {
-        ByteBuffer file = buffer(PAGES * PAGE_BYTES);
+        var file = ByteBuffer.allocate(PAGES * PAGE_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         for (int id = 0; id < 2; id++) {
             file.position(id * PAGE_BYTES).put(header(id, 4, 0));
             file.putInt(MAGIC).putInt(2).putInt(PAGE_BYTES).putInt(0);
@@ -99,7 +99,7 @@ final class TestSnapshots {
     }
 
     private static byte[] leaf(long id, byte[]... keysAndValues) {
-        ByteBuffer table = buffer(8 * keysAndValues.length);
+        var table = ByteBuffer.allocate(8 * keysAndValues.length).order(ByteOrder.LITTLE_ENDIAN);
         int next = table.capacity();
         for (int i = 0; i < keysAndValues.length; i += 2) {
             int keyBytes = keysAndValues[i].length;

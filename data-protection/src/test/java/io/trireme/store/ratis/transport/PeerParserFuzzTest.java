@@ -81,9 +81,9 @@ final class PeerParserFuzzTest implements FuzzSuite {
                         "s1",
                         1,
                         2,
-                        Map.of(Signal.values()[0], 3L),
+                        Map.of(Signal.DISK_STALL, 3L),
                         Map.of("s2", new HealthReport.Link(4, 5)),
-                        Optional.of(new Symptom(Symptom.Kind.values()[0], "cause")),
+                        Optional.of(new Symptom(Symptom.Kind.DISK, "cause")),
                         true);
         var point = new HistoryPoint(REVISION, 3, 4, 1, 5, 6, List.of(7));
         var transfer =
