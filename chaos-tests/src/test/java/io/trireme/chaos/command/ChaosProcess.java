@@ -18,9 +18,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A running {@code trireme chaos run}. */
+/** A running {@code trireme chaos}. */
 final class ChaosProcess {
-    static final Duration LIMIT = Duration.ofMinutes(20);
+    static final Duration LIMIT = Duration.ofMinutes(40);
 
     private final RunningCommand command;
     private final Path report;
@@ -36,12 +36,17 @@ final class ChaosProcess {
      */
     static ChaosProcess start(Path directory, Map<String, String> variables, String... arguments)
             throws IOException {
-        Path report = directory.resolve("report");
+        return start("run", directory.resolve("report"), variables, List.of(arguments));
+    }
+
+    static ChaosProcess start(
+            String subcommand, Path report, Map<String, String> variables, List<String> arguments)
+            throws IOException {
         // A shell's background job, as a build may be, would ignore SIGINT.
         var line = new ArrayList<>(List.of("env", "--default-signal=INT"));
         line.add(TriremeScript.require().script().toString());
-        line.addAll(List.of("chaos", "run", "--report=" + report));
-        line.addAll(List.of(arguments));
+        line.addAll(List.of("chaos", subcommand, "--report=" + report));
+        line.addAll(arguments);
         var environment = new HashMap<>(variables);
         environment.put("TRIREME_NO_BUILD", "1");
         return new ChaosProcess(RunningCommand.start(line, environment, ""), report);

@@ -35,7 +35,7 @@ final class ThrowAwayClusterIT {
                 arguments);
     }
 
-    private void assertNothingIsLeft() throws IOException {
+    static void assertNothingIsLeft(Path temporary) throws IOException {
         try (var files = Files.newDirectoryStream(temporary, "trireme-chaos-*")) {
             files.forEach(file -> fail(file + " is left"));
         }
@@ -56,7 +56,7 @@ final class ThrowAwayClusterIT {
                         "This cluster reaches level 1.",
                         "Level 2 was not run: it needs three servers");
 
-        assertNothingIsLeft();
+        assertNothingIsLeft(temporary);
     }
 
     @Test
@@ -70,7 +70,7 @@ final class ThrowAwayClusterIT {
 
         assertEquals(1, report.requiredAt("/scenarios/0/operations/lost").asInt());
         assertTrue(Files.exists(directory.resolve("report/logs/server-1.log")));
-        assertNothingIsLeft();
+        assertNothingIsLeft(temporary);
     }
 
     @Test
@@ -79,7 +79,7 @@ final class ThrowAwayClusterIT {
         JsonNode report = run("").assertEnds(0, "This cluster reaches level 4.");
 
         assertEquals("passed", report.required("verdict").asString());
-        assertNothingIsLeft();
+        assertNothingIsLeft(temporary);
     }
 
     @Test
@@ -93,7 +93,7 @@ final class ThrowAwayClusterIT {
                         "s after a stopped agent",
                         "s after a power cut");
 
-        assertNothingIsLeft();
+        assertNothingIsLeft(temporary);
     }
 
     @Test
@@ -103,7 +103,7 @@ final class ThrowAwayClusterIT {
         run("", "link-half-open", "disk-stall", "disk-slow", "power-cut", "--runtime=containerd")
                 .assertEnds(0, "4 passed, 0 failed, 0 not run", "no disk sync has finished");
 
-        assertNothingIsLeft();
+        assertNothingIsLeft(temporary);
     }
 
     @Test
@@ -122,6 +122,6 @@ final class ThrowAwayClusterIT {
         run.signal("TERM");
 
         run.assertEnds(143, "interrupted");
-        assertNothingIsLeft();
+        assertNothingIsLeft(temporary);
     }
 }

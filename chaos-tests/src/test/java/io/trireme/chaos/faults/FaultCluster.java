@@ -63,11 +63,6 @@ final class FaultCluster implements BeforeAllCallback, AfterEachCallback, AfterA
         return new FaultCluster(Network.LOOPBACK, FaultCluster::addFsyncDelays);
     }
 
-    /** Each server has a disk that can lose power. */
-    static FaultCluster withPowerCutDisks() {
-        return new FaultCluster(Network.LOOPBACK, FaultCluster::addDisks);
-    }
-
     /** Each server has a network, a clock and an fsync of its own. */
     static FaultCluster withAll() {
         return new FaultCluster(
