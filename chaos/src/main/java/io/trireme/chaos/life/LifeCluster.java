@@ -13,15 +13,13 @@ public interface LifeCluster {
     /**
      * @param launcher the build under test
      * @param upgradeFrom an older build that starts the cluster
-     * @param settings for every server, as {@code key=value}
      */
     record Options(
             Launcher launcher,
             Optional<Launcher> upgradeFrom,
             int servers,
             boolean realNodes,
-            long seed,
-            List<String> settings) {}
+            long seed) {}
 
     /** Every step, including those that cannot run here. */
     List<Step> steps();

@@ -96,8 +96,7 @@ public final class ChaosLifeCommand implements Callable<Integer> {
                         shared.upgradeFrom.map(Launcher::new),
                         plan.map(Plan::servers).orElseGet(shared::serverCount),
                         shared.realNodes(),
-                        plan.map(Plan::seed).orElseGet(shared::chooseSeed),
-                        List.of());
+                        plan.map(Plan::seed).orElseGet(shared::chooseSeed));
         var options =
                 new LifeRun.Options(
                         cluster,

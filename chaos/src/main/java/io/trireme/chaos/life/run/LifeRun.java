@@ -164,8 +164,15 @@ public final class LifeRun {
     }
 
     private Iterator<Round> rounds(LifeSummary start, Optional<Plan> replay) {
+        var byNeed = new TreeMap<String, List<String>>();
         start.leftOut()
-                .forEach((step, needs) -> progress.timed(step + " is left out: it needs " + needs));
+                .forEach(
+                        (step, needs) ->
+                                byNeed.computeIfAbsent(needs, _ -> new ArrayList<>()).add(step));
+        byNeed.forEach(
+                (needs, steps) ->
+                        progress.timed(
+                                "left out without " + needs + ": " + String.join(", ", steps)));
         if (replay.isPresent()) {
             if (!start.steps().containsAll(replay.get().types())) {
                 throw new NotRunException("the plan has a step that cannot run here");

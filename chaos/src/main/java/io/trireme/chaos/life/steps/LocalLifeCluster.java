@@ -68,13 +68,7 @@ public final class LocalLifeCluster implements LifeCluster {
     public static LifeCluster start(Options options, Cleanup cleanup)
             throws IOException, InterruptedException {
         // A life has more damage in an hour than a server is meant to repair.
-        var settings =
-                new ArrayList<>(
-                        List.of(
-                                FullQuota.SETTING,
-                                "node-failover=fast",
-                                "self-repair-interval=30s"));
-        settings.addAll(options.settings());
+        var settings = List.of(FullQuota.SETTING, "node-failover=fast", "self-repair-interval=30s");
         var site =
                 new Site(
                         LocalMachines.start(

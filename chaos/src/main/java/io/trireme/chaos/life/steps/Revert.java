@@ -38,6 +38,8 @@ final class Revert implements Step {
         for (LocalMachine machine : site.targets(context)) {
             machine.snapshot(snapshot(machine));
         }
+        // If all servers go back, only a bucket with later changes can reveal the loss.
+        site.safePoint().advance(site, context);
     }
 
     @Override
