@@ -1,9 +1,7 @@
 package io.trireme.chaos.life.run;
 
-import io.trireme.chaos.history.Endpoints;
 import io.trireme.chaos.life.LifeCluster;
 import io.trireme.chaos.life.check.Observation.RestoreFailed;
-import io.trireme.chaos.life.check.Observation.Restored;
 import io.trireme.chaos.targets.Cleanup;
 import io.trireme.chaos.targets.Command;
 import io.trireme.chaos.targets.Launcher;
@@ -11,11 +9,9 @@ import io.trireme.chaos.targets.NotRunException;
 import io.trireme.chaos.targets.ScratchCluster;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Restores of the off-site archive into scratch clusters, whose content goes to the checker. */
 final class Drills {
@@ -27,6 +23,8 @@ final class Drills {
     /** Release 0.3.0 has no {@code --drill}, and takes only one recovery key. */
     private final boolean hasDrill;
 
+    private final boolean hidesKeys;
+
     private interface Restore {
         Command.Exit into(ScratchCluster scratch) throws IOException;
     }
@@ -36,10 +34,13 @@ final class Drills {
         this.launcher = launcher;
         this.journal = journal;
         this.cleanup = cleanup;
-        this.hasDrill =
-                launcher.run(cluster.directory(), "store restore", "--help")
-                        .output()
-                        .contains("--drill");
+        Command help = launcher.command(Map.of(), "store restore", List.of("--help"));
+        Command.Exit hidden = withoutKeys(help).run();
+        this.hidesKeys = hidden.code() == 0;
+        this.hasDrill = (hidesKeys ? hidden : help.run()).output().contains("--drill");
+        if (!hidesKeys) {
+            journal.log("restores can read the cluster's encryption key: hiding it needs root");
+        }
     }
 
     /**
@@ -124,11 +125,36 @@ final class Drills {
         return exit;
     }
 
-    private static Command.Exit run(
-            ScratchCluster scratch, List<String> options, List<String> keys) {
-        return scratch.trireme(
-                "store restore",
-                Stream.concat(options.stream(), keys.stream()).toArray(String[]::new));
+    private Command.Exit run(ScratchCluster scratch, List<String> options, List<String> keys) {
+        var all = new ArrayList<>(options);
+        all.addAll(keys);
+        all.add("--dir=" + scratch.directory());
+        Command restore = launcher.command(Map.of(), "store restore", all);
+        return (hidesKeys ? withoutKeys(restore) : restore).run();
+    }
+
+    /**
+     * Hides the cluster's pki-dir, where a restore would find an encryption key that the archive
+     * lacks.
+     */
+    private Command withoutKeys(Command command) {
+        var line =
+                new ArrayList<>(
+                        List.of(
+                                "env",
+                                "unshare",
+                                "--mount",
+                                "sh",
+                                "-c",
+                                "mount -t tmpfs none \"$0\" && exec \"$@\"",
+                                cluster.directory().resolve("pki").toString()));
+        line.addAll(command.arguments());
+        return new Command(
+                command.name(),
+                line,
+                command.environment(),
+                command.directory(),
+                command.timeout());
     }
 
     private void observe(String label, Moment moment, Restore restore)
@@ -138,33 +164,12 @@ final class Drills {
         var scratch = ScratchCluster.create(launcher, cleanup);
         try {
             restore.into(scratch).requireSuccess();
-            // The copy must not write to the bucket of its original.
-            (hasDrill
-                            ? scratch.up()
-                            : scratch.up(
-                                    "--set=archive-url="
-                                            + Files.createDirectory(scratch.file("bucket"))))
-                    .requireSuccess();
-            journal.observe(read(label, moment, scratch));
+            try (var copy = RestoredCopy.start(launcher, scratch)) {
+                journal.observe(copy.read(label, moment));
+            }
         } catch (IOException | NotRunException e) {
             journal.observe(new RestoreFailed(label, e.getMessage()));
         }
         cleanup.runAllBut(earlier).forEach(journal::log);
-    }
-
-    private static Restored read(String label, Moment moment, ScratchCluster scratch)
-            throws IOException, InterruptedException {
-        Endpoints endpoints = scratch.target().endpoints();
-        byte[] ca = Files.readAllBytes(scratch.directory().resolve("pki/ca.crt"));
-        var rejected = new ArrayList<String>();
-        for (Credentials.Credential credential : moment.credentials()) {
-            if (!credential.isAcceptedBy(endpoints.servers().firstEntry().getValue(), ca)) {
-                rejected.add(credential.name());
-            }
-        }
-        try (var server = Connection.toFirst(endpoints)) {
-            return new Restored(
-                    label, moment.entries(), Eventually.get(() -> Ledger.read(server)), rejected);
-        }
     }
 }
