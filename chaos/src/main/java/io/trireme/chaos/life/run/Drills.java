@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 
 /** Restores of the off-site archive into scratch clusters, whose content goes to the checker. */
 final class Drills {

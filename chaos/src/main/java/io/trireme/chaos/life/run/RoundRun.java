@@ -12,6 +12,7 @@ import io.trireme.chaos.life.plan.StepType;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,11 +32,15 @@ final class RoundRun {
     /** A fault cannot wait for ever for an operation, which may be waiting for the repair. */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(15);
 
+    /** The time that a command needs to take effect on an idle machine. */
+    private static final Duration COMMAND_START = Duration.ofMillis(1500);
+
     private final Round round;
     private final LifeCluster cluster;
     private final Journal journal;
     private final Credentials credentials;
     private final List<Activity> activities = new CopyOnWriteArrayList<>();
+    private final CountDownLatch firstOperationStarted = new CountDownLatch(1);
     private final CountDownLatch operationsStarted;
     private final CountDownLatch operationsEnded;
 
@@ -88,6 +93,25 @@ final class RoundRun {
         }
     }
 
+    /**
+     * The round's time stands still while its first command is late, as it is on a busy machine.
+     */
+    private void awaitOffset(Duration offset) throws InterruptedException {
+        Duration due =
+                round.steps().stream()
+                        .filter(step -> step.type().isOperation())
+                        .map(step -> step.offset().plus(COMMAND_START))
+                        .min(Comparator.naturalOrder())
+                        .orElse(offset);
+        if (offset.compareTo(due) <= 0) {
+            Thread.sleep(offset);
+            return;
+        }
+        Thread.sleep(due);
+        var _ = firstOperationStarted.await(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        Thread.sleep(offset.minus(due));
+    }
+
     private boolean settle(List<Context> contexts, Context healer) throws InterruptedException {
         for (Context context : contexts) {
             if (!journal.attempt(
@@ -113,7 +137,7 @@ final class RoundRun {
 
         @Override
         public Boolean call() throws InterruptedException {
-            Thread.sleep(planned.offset());
+            awaitOffset(planned.offset());
             try {
                 return journal.attempt(step.type().name(), () -> step.run(this));
             } finally {
@@ -128,6 +152,7 @@ final class RoundRun {
         private synchronized void announce() {
             if (step.type().isOperation() && !announced) {
                 announced = true;
+                firstOperationStarted.countDown();
                 operationsStarted.countDown();
             }
         }

@@ -16,6 +16,11 @@ import java.util.function.Predicate;
 record Operations(Site site, Terminal terminal) {
     static final Duration TIMEOUT = Duration.ofMinutes(8);
 
+    /** An administrator repeats a command that a fault has defeated. */
+    private static final int ATTEMPTS_MAX = 3;
+
+    private static final Duration REPEAT_PAUSE = Duration.ofSeconds(8);
+
     static Operations ofStep(Site site, StepContext context) {
         return new Operations(site, site.stepTerminal(context));
     }
@@ -30,9 +35,14 @@ record Operations(Site site, Terminal terminal) {
 
     /** Starts an operation and follows it. One may be running even if the command has failed. */
     void run(String words, String... paths) throws IOException, InterruptedException {
-        if (start(words, paths).code() != 0 && terminal.slip().isEmpty()) {
+        for (int attempt = 1;
+                start(words, paths).code() != 0 && terminal.slip().isEmpty();
+                attempt++) {
             terminal.context().end();
-            return;
+            if (attempt == ATTEMPTS_MAX) {
+                return;
+            }
+            Thread.sleep(REPEAT_PAUSE);
         }
         follow(_ -> false);
     }
