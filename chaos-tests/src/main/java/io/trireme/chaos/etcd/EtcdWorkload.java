@@ -1,25 +1,26 @@
 package io.trireme.chaos.etcd;
 
+import io.etcd.jetcd.api.RangeResponse;
 import io.trireme.chaos.history.Outages.Answer;
 import io.trireme.chaos.history.Outcome;
+import io.trireme.chaos.revisions.StoreCall.Failure;
+import io.trireme.chaos.revisions.StoreCall.Response;
+import io.trireme.chaos.revisions.StoreHistory;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Clients that put, get, compare-and-set and delete a few keys on all members, and watchers of
- * these keys, from {@link #start} to {@link #judge}. A client whose member does not answer goes to
- * the next.
+ * Clients that send {@link Traffic} to all members, and watchers of its keys, from {@link #start}
+ * to {@link #judge}. A client whose member does not answer goes to the next.
  */
 public final class EtcdWorkload implements AutoCloseable {
-    private static final int KEYS = 5;
+
     private static final Duration CALL_LIMIT = Duration.ofSeconds(5);
     private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
 
@@ -61,7 +62,7 @@ public final class EtcdWorkload implements AutoCloseable {
             throws InterruptedException {
         var workload = new EtcdWorkload(access, "/chaos/" + name + "/");
         long revision = workload.mark("start", Duration.ofSeconds(60));
-        var keys = IntStream.range(0, KEYS).mapToObj(i -> workload.prefix + "key-" + i).toList();
+
         var random = new Random(shape.seed());
         for (int i = 0; i < shape.watchers(); i++) {
             var watcher =
@@ -74,22 +75,27 @@ public final class EtcdWorkload implements AutoCloseable {
             workload.watchers.add(watcher);
             workload.startWatcher(watcher, new Random(random.nextLong()));
         }
+        var traffic =
+                new Traffic(
+                        workload.prefix,
+                        revision,
+                        workload::watchedRevision,
+                        new Random(random.nextLong()));
         for (int i = 0; i < shape.clients(); i++) {
-            String client = "client-" + i;
-            var recording =
-                    new RecordingClient(
-                            client, keys, new Random(random.nextLong()), workload.notes);
-            workload.startClient(client, recording, i, new Random(random.nextLong()));
+            workload.startClient(i, traffic, new Random(random.nextLong()));
         }
         return workload;
     }
 
-    private void startClient(
-            String name, RecordingClient client, int firstServer, RandomGenerator random) {
+    private long watchedRevision() {
+        return watchers.stream().mapToLong(ResumingWatcher::last).max().orElseThrow();
+    }
+
+    private void startClient(int number, Traffic traffic, RandomGenerator random) {
         clients.add(
                 Thread.ofVirtual()
-                        .name("etcd-" + name)
-                        .start(() -> guarded(() -> runClient(client, firstServer, random))));
+                        .name("etcd-client-" + number)
+                        .start(() -> guarded(() -> runClient(number, traffic, random))));
     }
 
     private void startWatcher(ResumingWatcher watcher, RandomGenerator random) {
@@ -120,16 +126,20 @@ public final class EtcdWorkload implements AutoCloseable {
         }
     }
 
-    private void runClient(RecordingClient client, int firstServer, RandomGenerator random)
+    private void runClient(int number, Traffic traffic, RandomGenerator random)
             throws InterruptedException {
-        for (int server = firstServer; !stopClients; server++) {
+        var client = new RecordingClient("client-" + number, notes);
+        for (int server = number; !stopClients; server++) {
             try (var connection = members.connect(server)) {
                 boolean answered = connection.awaitReady(Members.CONNECT_LIMIT);
                 if (!answered) {
                     notes.failure("no connection to " + connection.server());
                 }
                 while (answered && !stopClients) {
-                    answered = client.call(connection);
+                    var call = client.call(connection, traffic.next());
+                    traffic.observe(call);
+                    answered =
+                            !call.failedWith(Failure.UNKNOWN) && !call.failedWith(Failure.REFUSED);
                     Thread.sleep(Duration.ofMillis(random.nextInt(PAUSE_MAX_MILLIS)));
                 }
             }
@@ -138,21 +148,32 @@ public final class EtcdWorkload implements AutoCloseable {
     }
 
     /**
-     * Puts a key that no client uses.
+     * Puts a key that no client uses or watches.
      *
      * @return its revision
      */
     private long mark(String name, Duration limit) throws InterruptedException {
-        var attempt = new AtomicInteger();
+        var put = Requests.put("/chaos-marks/" + name, prefix);
         return members.ask(
-                member -> {
-                    String value = name + "-" + attempt.getAndIncrement();
-                    return member.kv(CALL_LIMIT)
-                            .put(Requests.put(prefix + name, value))
-                            .getHeader()
-                            .getRevision();
-                },
-                limit);
+                member -> member.kv(CALL_LIMIT).put(put).getHeader().getRevision(), limit);
+    }
+
+    /** Reads all keys until none has a lease. The reads are part of the history. */
+    private List<String> awaitExpiry() throws InterruptedException {
+        var client = new RecordingClient("last-reader", notes);
+        long deadline = System.nanoTime() + STOP_LIMIT.toNanos();
+        while (true) {
+            var call =
+                    members.ask(member -> client.call(member, Requests.list(prefix)), STOP_LIMIT);
+            if (call.result() instanceof Response(RangeResponse all)
+                    && all.getKvsList().stream().allMatch(entry -> entry.getLease() == 0)) {
+                return List.of();
+            }
+            if (System.nanoTime() > deadline) {
+                return List.of("leases have not expired after %s: %s".formatted(STOP_LIMIT, call));
+            }
+            Thread.sleep(Duration.ofMillis(300));
+        }
     }
 
     /**
@@ -186,6 +207,7 @@ public final class EtcdWorkload implements AutoCloseable {
     public EtcdVerdict judge() throws InterruptedException {
         stopClients = true;
         join(clients);
+        var finalState = new ArrayList<>(awaitExpiry());
         long end = mark("end", STOP_LIMIT);
         long deadline = System.nanoTime() + STOP_LIMIT.toNanos();
         while (watchers.stream().anyMatch(watcher -> watcher.last() < end)
@@ -195,9 +217,9 @@ public final class EtcdWorkload implements AutoCloseable {
         stopWatchers = true;
         join(watching);
         requireNoDefect();
-        var replicas = Replicas.compare(access, end, STOP_LIMIT);
-        return EtcdVerdict.of(
-                notes, watchers.stream().map(ResumingWatcher::history).toList(), end, replicas);
+        finalState.addAll(Replicas.compare(access, end, STOP_LIMIT));
+        var watches = watchers.stream().map(ResumingWatcher::history).toList();
+        return EtcdVerdict.of(notes, new StoreHistory(notes.calls(), watches, end), finalState);
     }
 
     private void requireNoDefect() {

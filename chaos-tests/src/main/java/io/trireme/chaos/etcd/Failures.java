@@ -2,18 +2,28 @@ package io.trireme.chaos.etcd;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.trireme.chaos.history.Outcome;
+import io.trireme.chaos.revisions.StoreCall.Failure;
 
+import java.util.Map;
 import java.util.Set;
 
 /** What a failed call says of its outcome. */
 final class Failures {
-    /** The store's words for "nothing was applied". */
-    private static final Set<String> REFUSALS =
-            Set.of(
+    /** The errors after which nothing was applied. */
+    private static final Map<String, Failure> DEFINITE =
+            Map.of(
                     "etcdserver: no leader",
+                    Failure.REFUSED,
                     "etcdserver: too many requests",
-                    "etcdserver: mvcc: database space exceeded");
+                    Failure.REFUSED,
+                    "etcdserver: mvcc: database space exceeded",
+                    Failure.REFUSED,
+                    "etcdserver: mvcc: required revision has been compacted",
+                    Failure.COMPACTED,
+                    "etcdserver: mvcc: required revision is a future revision",
+                    Failure.FUTURE_REVISION,
+                    "etcdserver: requested lease not found",
+                    Failure.LEASE_NOT_FOUND);
 
     private static final Set<Status.Code> UNEXPECTED =
             Set.of(
@@ -33,13 +43,14 @@ final class Failures {
      *
      * @throws IllegalStateException if no fault explains the failure
      */
-    static Outcome outcome(StatusRuntimeException failure) {
-        if (UNEXPECTED.contains(failure.getStatus().getCode())) {
+    static Failure outcome(StatusRuntimeException failure) {
+        var outcome =
+                DEFINITE.getOrDefault(
+                        String.valueOf(failure.getStatus().getDescription()), Failure.UNKNOWN);
+        if (outcome == Failure.UNKNOWN && UNEXPECTED.contains(failure.getStatus().getCode())) {
             throw new IllegalStateException("no fault explains this", failure);
         }
-        return REFUSALS.contains(String.valueOf(failure.getStatus().getDescription()))
-                ? Outcome.REFUSED
-                : Outcome.UNKNOWN;
+        return outcome;
     }
 
     /** The failure's kind, for counting: the code and the first words. */

@@ -1,11 +1,10 @@
 package io.trireme.chaos.etcd;
 
+import io.etcd.jetcd.api.RangeRequest;
 import io.trireme.chaos.history.Outages.Answer;
 import io.trireme.chaos.history.Outcome;
-import io.trireme.chaos.linear.Call;
-import io.trireme.chaos.linear.KeyAction;
-import io.trireme.chaos.revisions.Change;
-import io.trireme.chaos.revisions.RevisionOrder;
+import io.trireme.chaos.revisions.StoreCall;
+import io.trireme.chaos.revisions.StoreCall.Failure;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -15,30 +14,24 @@ import java.util.TreeMap;
 /** What all clients asked and were told. Each method is for any thread. */
 final class Notes {
     /** Guarded by this object, as are all below. */
-    private final List<Call> calls = new ArrayList<>();
+    private final List<StoreCall> calls = new ArrayList<>();
 
-    private final List<RevisionOrder.Answer> answers = new ArrayList<>();
-    private final List<Change> written = new ArrayList<>();
     private final Map<String, List<Answer>> writesByClient = new TreeMap<>();
     private final Map<String, List<Answer>> readsByClient = new TreeMap<>();
     private final Map<String, Integer> failures = new TreeMap<>();
 
-    synchronized void call(Call call) {
+    synchronized void call(StoreCall call) {
         calls.add(call);
-        if (call.outcome() == Outcome.ACKNOWLEDGED) {
-            var byClient = call.action() instanceof KeyAction.Get ? readsByClient : writesByClient;
-            String client = call.client().replaceFirst("@.*", "");
-            byClient.computeIfAbsent(client, _ -> new ArrayList<>())
+        // A serializable read needs no quorum, so it does not show that an outage has ended.
+        if (call.isAcknowledged() && call.isLinearizable()) {
+            var byClient = isWrite(call) ? writesByClient : readsByClient;
+            byClient.computeIfAbsent(call.client(), _ -> new ArrayList<>())
                     .add(new Answer(call.startNanos(), call.endNanos()));
         }
     }
 
-    synchronized void answer(RevisionOrder.Answer answer) {
-        answers.add(answer);
-    }
-
-    synchronized void written(Change change) {
-        written.add(change);
+    private static boolean isWrite(StoreCall call) {
+        return !(call.request() instanceof RangeRequest);
     }
 
     /** A call or connection that failed, in the words of the failure. */
@@ -46,16 +39,8 @@ final class Notes {
         failures.merge(words, 1, Integer::sum);
     }
 
-    synchronized List<Call> calls() {
+    synchronized List<StoreCall> calls() {
         return List.copyOf(calls);
-    }
-
-    synchronized List<RevisionOrder.Answer> answers() {
-        return List.copyOf(answers);
-    }
-
-    synchronized List<Change> written() {
-        return List.copyOf(written);
     }
 
     synchronized Map<String, Integer> failures() {
@@ -72,7 +57,16 @@ final class Notes {
     }
 
     synchronized long writes(Outcome outcome) {
-        return Call.writes(calls, outcome);
+        return calls.stream()
+                .filter(Notes::isWrite)
+                .filter(
+                        call ->
+                                switch (outcome) {
+                                    case ACKNOWLEDGED -> call.isAcknowledged();
+                                    case UNKNOWN -> call.failedWith(Failure.UNKNOWN);
+                                    case REFUSED -> call.failedWith(Failure.REFUSED);
+                                })
+                .count();
     }
 
     /** How many writes were answered that began after a moment. */

@@ -1,8 +1,5 @@
 package io.trireme.chaos.etcd;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchProgressRequest;
 import io.etcd.jetcd.api.WatchRequest;
@@ -11,6 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.trireme.chaos.revisions.Change;
 import io.trireme.chaos.revisions.WatchHistory;
+import io.trireme.chaos.revisions.WatchHistory.Compacted;
 import io.trireme.chaos.revisions.WatchHistory.Opened;
 import io.trireme.chaos.revisions.WatchHistory.Progress;
 import io.trireme.chaos.revisions.WatchHistory.Refused;
@@ -28,7 +26,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * Watches a prefix, cuts itself off at random, and goes on behind the last revision that it was
- * told, on whatever member comes next.
+ * told, on whatever member comes next. If a compaction overtakes it, it resumes at the compacted
+ * revision.
  */
 final class ResumingWatcher {
     private static final long STAY_MIN_MILLIS = 500;
@@ -43,7 +42,7 @@ final class ResumingWatcher {
     /** Guarded by this object, as is the next. */
     private final List<WatchHistory.Event> events = new ArrayList<>();
 
-    /** All up to here was told. */
+    /** All up to here was told or compacted. */
     private long last;
 
     /**
@@ -127,18 +126,16 @@ final class ResumingWatcher {
     }
 
     private boolean take(WatchResponse response) {
+        if (response.getCompactRevision() > 0) {
+            note(new Compacted(response.getCompactRevision()), response.getCompactRevision() - 1);
+            return false;
+        }
         if (response.getCanceled()) {
-            note(
-                    new Refused(
-                            "%s, compacted %d"
-                                    .formatted(
-                                            response.getCancelReason(),
-                                            response.getCompactRevision())),
-                    0);
+            note(new Refused(response.getCancelReason()), 0);
             return false;
         }
         if (response.getEventsCount() > 0) {
-            var changes = response.getEventsList().stream().map(ResumingWatcher::change).toList();
+            var changes = response.getEventsList().stream().map(Change::new).toList();
             note(new Told(changes), changes.getLast().revision());
         } else if (!response.getCreated()) {
             long revision = response.getHeader().getRevision();
@@ -147,22 +144,13 @@ final class ResumingWatcher {
         return true;
     }
 
-    private static Change change(Event event) {
-        var row = event.getKv();
-        return new Change(
-                row.getModRevision(),
-                row.getKey().toString(UTF_8),
-                event.getType() == Event.EventType.DELETE
-                        ? Optional.empty()
-                        : Optional.of(row.getValue().toString(UTF_8)));
-    }
-
     private WatchRequest create(long from) {
         return WatchRequest.newBuilder()
                 .setCreateRequest(
                         WatchCreateRequest.newBuilder()
                                 .setKey(Requests.bytes(prefix))
                                 .setRangeEnd(Requests.endOfPrefix(prefix))
+                                .setPrevKv(true)
                                 .setStartRevision(from))
                 .build();
     }

@@ -1,6 +1,7 @@
 package io.trireme.chaos.etcd;
 
 import io.trireme.chaos.revisions.Change;
+import io.trireme.chaos.revisions.WatchHistory.Compacted;
 import io.trireme.chaos.revisions.WatchHistory.Told;
 
 import java.time.Duration;
@@ -65,6 +66,9 @@ public final class StoreWatch implements AutoCloseable {
     public synchronized List<Change> next() {
         var events = watcher.history().events();
         var news = events.subList(passedOn, events.size());
+        if (news.stream().anyMatch(Compacted.class::isInstance)) {
+            throw new AssertionError("a compaction removed changes before the watch got them");
+        }
         passedOn = events.size();
         return news.stream()
                 .filter(Told.class::isInstance)

@@ -1,7 +1,10 @@
 package io.trireme.chaos.revisions;
 
+import io.etcd.jetcd.api.KeyValue;
+
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -13,7 +16,7 @@ import java.util.TreeSet;
 /**
  * All changes that somebody was told of, by revision and key, and where two were told different.
  */
-public final class RevisionLog {
+final class RevisionLog {
     private final NavigableMap<Long, Map<String, Change>> byRevision = new TreeMap<>();
     private final Map<String, NavigableMap<Long, Change>> byKey = new TreeMap<>();
     private final List<String> contradictions = new ArrayList<>();
@@ -21,12 +24,13 @@ public final class RevisionLog {
     /**
      * Takes in what one source was told; may be the same as before.
      *
-     * @param source a watcher's or a client's name
+     * @param source a watcher's name
      */
-    public void add(String source, Change change) {
+    void add(String source, Change reported) {
+        var change = reported.withoutPrevious();
         var known =
                 byRevision
-                        .computeIfAbsent(change.revision(), _ -> new TreeMap<>())
+                        .computeIfAbsent(change.revision(), _ -> new LinkedHashMap<>())
                         .putIfAbsent(change.key(), change);
         if (known == null) {
             byKey.computeIfAbsent(change.key(), _ -> new TreeMap<>())
@@ -37,15 +41,7 @@ public final class RevisionLog {
         }
     }
 
-    public void add(WatchHistory history) {
-        for (var event : history.events()) {
-            if (event instanceof WatchHistory.Told(var changes)) {
-                changes.forEach(change -> add(history.watcher(), change));
-            }
-        }
-    }
-
-    public List<String> contradictions() {
+    List<String> contradictions() {
         return Collections.unmodifiableList(contradictions);
     }
 
@@ -62,14 +58,28 @@ public final class RevisionLog {
                         byRevision.subMap(from, true, to, true).navigableKeySet());
     }
 
-    /** The last change of a key up to a revision. */
-    Optional<Change> at(String key, long revision) {
-        return Optional.ofNullable(byKey.getOrDefault(key, new TreeMap<>()).floorEntry(revision))
-                .map(Map.Entry::getValue);
+    /** The entry that a key had at a revision. */
+    Optional<KeyValue> find(String key, long revision) {
+        return Optional.ofNullable(byKey.get(key))
+                .map(changes -> changes.floorEntry(revision))
+                .flatMap(last -> last.getValue().entry());
+    }
+
+    NavigableMap<String, KeyValue> stateAt(long revision) {
+        var state = new TreeMap<String, KeyValue>();
+        for (String key : byKey.keySet()) {
+            find(key, revision).ifPresent(entry -> state.put(key, entry));
+        }
+        return state;
+    }
+
+    /** The changes of one revision, in the order in which they were reported. */
+    List<Change> changes(long revision) {
+        return List.copyOf(byRevision.getOrDefault(revision, Map.of()).values());
     }
 
     /** Every change, by revision. */
-    public List<Change> changes() {
+    List<Change> changes() {
         return byRevision.values().stream().flatMap(keys -> keys.values().stream()).toList();
     }
 }

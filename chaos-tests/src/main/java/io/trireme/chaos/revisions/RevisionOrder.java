@@ -1,100 +1,72 @@
 package io.trireme.chaos.revisions;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
-/**
- * Whether the revisions in answers agree with real time and with each other, over all keys: what
- * ended before another call began has the lower revision, and a read sees of every key what its
- * revision holds.
- */
-public final class RevisionOrder {
-    private RevisionOrder() {}
+/** The relation between revisions and real time, taken from the linearizable responses. */
+final class RevisionOrder {
+    private final List<StoreCall> calls;
 
-    /** An answered call. */
-    public sealed interface Answer {
-        String client();
+    /** The calls that first returned a new highest revision, by end time and by revision. */
+    private final NavigableMap<Long, StoreCall> highestByEnd = new TreeMap<>();
 
-        long revision();
+    private final NavigableMap<Long, StoreCall> highestByRevision = new TreeMap<>();
 
-        long startNanos();
+    /** The lowest revision on which a call ran that began at this time or later. */
+    private final NavigableMap<Long, Long> lowestByStart = new TreeMap<>();
 
-        long endNanos();
-    }
-
-    /**
-     * A call that changed something.
-     *
-     * @param revision that it made
-     */
-    public record Written(String client, long revision, long startNanos, long endNanos)
-            implements Answer {}
-
-    /**
-     * A linearizable read of one key.
-     *
-     * @param revision that the store was at
-     * @param found empty if there was no such key; with its revision otherwise
-     */
-    public record Read(
-            String client,
-            String key,
-            Optional<Change> found,
-            long revision,
-            long startNanos,
-            long endNanos)
-            implements Answer {}
-
-    /**
-     * What does not fit.
-     *
-     * @param log all that anybody was told of changes, up to the last revision
-     * @return one sentence each
-     */
-    public static List<String> violations(List<Answer> answers, RevisionLog log) {
-        var found = new ArrayList<String>();
-        checkRealTime(answers, found);
-        for (Answer answer : answers) {
-            if (answer instanceof Read read) {
-                checkContent(read, log, found);
+    RevisionOrder(List<StoreCall> all) {
+        calls =
+                all.stream()
+                        .filter(call -> call.isAcknowledged() && call.isLinearizable())
+                        .sorted(Comparator.comparingLong(StoreCall::endNanos))
+                        .toList();
+        for (StoreCall call : calls) {
+            if (highestByRevision.ceilingKey(call.revision()) == null) {
+                highestByEnd.put(call.endNanos(), call);
+                highestByRevision.put(call.revision(), call);
             }
+            lowestByStart.merge(call.startNanos(), call.revisionBefore(), Math::min);
         }
-        return found;
-    }
-
-    private static void checkRealTime(List<Answer> answers, List<String> found) {
-        var byStart =
-                answers.stream().sorted(Comparator.comparingLong(Answer::startNanos)).toList();
-        var byEnd = answers.stream().sorted(Comparator.comparingLong(Answer::endNanos)).toList();
-        int ended = 0;
-        Answer latest = null;
-        for (Answer answer : byStart) {
-            for (; byEnd.get(ended).endNanos() < answer.startNanos(); ended++) {
-                if (latest == null || byEnd.get(ended).revision() > latest.revision()) {
-                    latest = byEnd.get(ended);
-                }
-            }
-            if (latest != null && isBehind(answer, latest)) {
-                found.add("%s began after the end of %s".formatted(answer, latest));
-            }
+        long lowest = Long.MAX_VALUE;
+        for (var entry : lowestByStart.descendingMap().entrySet()) {
+            lowest = Math.min(lowest, entry.getValue());
+            entry.setValue(lowest);
         }
     }
 
-    private static boolean isBehind(Answer answer, Answer before) {
-        return switch (answer) {
-            case Written written -> written.revision() <= before.revision();
-            case Read read -> read.revision() < before.revision();
-        };
+    /** The calls that ran on an older revision than one that was returned before they began. */
+    List<String> violations() {
+        return calls.stream()
+                .filter(call -> call.revisionBefore() < revisionMin(call.startNanos()))
+                .map(
+                        call ->
+                                "stale revision: %s began after %s"
+                                        .formatted(
+                                                call,
+                                                highestByEnd
+                                                        .lowerEntry(call.startNanos())
+                                                        .getValue()))
+                .toList();
     }
 
-    private static void checkContent(Read read, RevisionLog log, List<String> found) {
-        var held = log.at(read.key(), read.revision()).filter(change -> change.value().isPresent());
-        if (!held.equals(read.found())) {
-            found.add(
-                    "%s, where watchers and writers were told %s"
-                            .formatted(read, held.map(Change::toString).orElse("of nothing")));
-        }
+    /** The store had at least this revision at that time. */
+    long revisionMin(long nanos) {
+        var before = highestByEnd.lowerEntry(nanos);
+        return before == null ? 0 : before.getValue().revision();
+    }
+
+    /** The store had at most this revision at that time. */
+    long revisionMax(long nanos) {
+        var after = lowestByStart.higherEntry(nanos);
+        return after == null ? Long.MAX_VALUE : after.getValue();
+    }
+
+    /** The revision existed at this time, so its cause began no later. */
+    long committedByNanos(long revision) {
+        var first = highestByRevision.ceilingEntry(revision);
+        return first == null ? Long.MAX_VALUE : first.getValue().endNanos();
     }
 }

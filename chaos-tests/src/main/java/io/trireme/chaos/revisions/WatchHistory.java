@@ -1,6 +1,7 @@
 package io.trireme.chaos.revisions;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What one watcher asked and was told, in its order.
@@ -10,6 +11,17 @@ import java.util.List;
 public record WatchHistory(String watcher, List<Event> events) {
     public WatchHistory {
         events = List.copyOf(events);
+    }
+
+    /** All changes that the watcher received. */
+    public List<Change> changes() {
+        return events.stream()
+                .flatMap(
+                        event ->
+                                event instanceof Told(var changes)
+                                        ? changes.stream()
+                                        : Stream.empty())
+                .toList();
     }
 
     /** One thing that happened to a watcher. */
@@ -31,6 +43,9 @@ public record WatchHistory(String watcher, List<Event> events) {
 
     /** A bookmark: all changes up to this revision were told. */
     public record Progress(long revision) implements Event {}
+
+    /** The server ended the watch, because it has no changes before this revision. */
+    public record Compacted(long revision) implements Event {}
 
     /** The server ended the watch by itself and said why; a broken connection is none. */
     public record Refused(String why) implements Event {}

@@ -1,5 +1,6 @@
 package io.trireme.chaos.revisions;
 
+import io.trireme.chaos.revisions.WatchHistory.Compacted;
 import io.trireme.chaos.revisions.WatchHistory.Opened;
 import io.trireme.chaos.revisions.WatchHistory.Progress;
 import io.trireme.chaos.revisions.WatchHistory.Refused;
@@ -15,7 +16,7 @@ import java.util.TreeSet;
  * changes come ordered, once, without a gap, whole revisions at a time, from where it asked to
  * resume, and a bookmark lies behind all that it covers.
  */
-public final class WatchPromises {
+final class WatchPromises {
     /** Which promise a report says to be broken. */
     enum Promise {
         ORDERED,
@@ -62,13 +63,14 @@ public final class WatchPromises {
      * @param until the watcher had the time to be told all up to this revision
      * @return one sentence each, that begins with the watcher and the promise
      */
-    public static List<String> violations(WatchHistory history, RevisionLog log, long until) {
+    static List<String> violations(WatchHistory history, RevisionLog log, long until) {
         var promises = new WatchPromises(history, log);
         for (var event : history.events()) {
             switch (event) {
                 case Opened opened -> promises.open(opened);
                 case Told told -> promises.tell(told);
                 case Progress progress -> promises.progress(progress);
+                case Compacted(long revision) -> promises.skipTo(revision);
                 case Refused(String why) ->
                         promises.broken(
                                 Promise.RESUMABLE,
@@ -96,6 +98,18 @@ public final class WatchPromises {
         asked = opened.fromRevision();
         bookmark = 0;
         silent = true;
+    }
+
+    private void skipTo(long compacted) {
+        if (compacted <= last + 1) {
+            broken(
+                    Promise.RESUMABLE,
+                    "ended after %d by a compaction at %d".formatted(last, compacted));
+            return;
+        }
+        requireWholeLast();
+        last = compacted - 1;
+        keysOfLast = new TreeSet<>();
     }
 
     private void tell(Told told) {

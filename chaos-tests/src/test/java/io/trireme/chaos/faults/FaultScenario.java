@@ -9,6 +9,7 @@ import io.trireme.chaos.history.Outcome;
 import io.trireme.chaos.machines.StoreCluster;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -148,10 +149,16 @@ final class FaultScenario implements AutoCloseable {
         cluster.awaitReady(cluster.servers());
         var verdict = workload.judge();
         verdict.summary().forEach(line -> System.out.println(name + ":   " + line));
+        var logs = Path.of("target/cluster-logs", name);
+        if (!verdict.violations().isEmpty() || Boolean.getBoolean("faults.history")) {
+            Files.write(
+                    Files.createDirectories(logs).resolve("history.txt"),
+                    verdict.history().lines());
+        }
         try {
             verdict.requireKept(2L * WRITES_MIN);
         } catch (AssertionError e) {
-            cluster.copyLogs(Path.of("target/cluster-logs", name));
+            cluster.copyLogs(logs);
             throw e;
         }
         return verdict.summary();

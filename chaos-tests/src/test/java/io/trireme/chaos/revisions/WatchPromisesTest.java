@@ -3,6 +3,7 @@ package io.trireme.chaos.revisions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.chaos.revisions.WatchHistory.Compacted;
 import io.trireme.chaos.revisions.WatchHistory.Event;
 import io.trireme.chaos.revisions.WatchHistory.Opened;
 import io.trireme.chaos.revisions.WatchHistory.Progress;
@@ -171,6 +172,25 @@ final class WatchPromisesTest {
                 new Refused("compacted"),
                 new Opened("t", 1),
                 told(ALL.toArray(Change[]::new)));
+    }
+
+    @Test
+    void missingDeleteAtTheCompactedRevisionIsFound() {
+        assertBroken(
+                "RELIABLE: 5 should be reached after 3, without 1 revisions: [4]",
+                new Opened("s", 1),
+                new Compacted(4),
+                new Opened("s", 4));
+    }
+
+    @Test
+    void watchThatMayNotStartAtTheCompactedRevisionIsFound() {
+        assertBroken(
+                "RESUMABLE: ended after 3 by a compaction at 4",
+                new Opened("s", 4),
+                new Compacted(4),
+                new Opened("t", 4),
+                told(FOUR));
     }
 
     @Test
