@@ -39,7 +39,11 @@ public record RegisterHistory(
         return found;
     }
 
-    /** The part of {@link #violations} that concerns reads. */
+    /**
+     * The part of {@link #violations} that concerns reads. One writer writes rising values, so
+     * these checks decide linearizability without a search (Lamport, On Interprocess Communication,
+     * 1986).
+     */
     public List<String> readViolations() {
         var found = new ArrayList<String>();
         checkValues(found);

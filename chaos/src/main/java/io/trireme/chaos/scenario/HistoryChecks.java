@@ -3,15 +3,11 @@ package io.trireme.chaos.scenario;
 import io.trireme.chaos.history.Outcome;
 import io.trireme.chaos.history.RegisterHistory;
 import io.trireme.chaos.history.WorkloadVerdict;
-import io.trireme.chaos.linear.Call;
-import io.trireme.chaos.linear.KeyAction;
-import io.trireme.chaos.linear.Linearizability;
 import io.trireme.chaos.report.CheckResult;
 import io.trireme.chaos.report.Operations;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /** The results of the history checkers, in the terms of a report. */
@@ -32,7 +28,6 @@ record HistoryChecks(WorkloadVerdict verdict) {
         var durability = new ArrayList<String>();
         var reads = new ArrayList<String>();
         var watches = new ArrayList<String>();
-        var calls = new ArrayList<Call>();
         for (RegisterHistory history : verdict.histories()) {
             for (long value : lost(history)) {
                 durability.add(
@@ -41,11 +36,9 @@ record HistoryChecks(WorkloadVerdict verdict) {
             }
             reads.addAll(history.readViolations());
             watches.addAll(history.watchViolations());
-            calls.addAll(calls(history));
         }
         durability.addAll(verdict.finalViolations());
-        var linearizability = new ArrayList<>(Linearizability.violations(calls));
-        linearizability.addAll(reads);
+        long calls = sum(history -> history.writes().size() + history.reads().size());
         long events =
                 sum(history -> history.watched().values().stream().mapToLong(List::size).sum());
         return List.of(
@@ -56,8 +49,8 @@ record HistoryChecks(WorkloadVerdict verdict) {
                         durability),
                 check(
                         "linearizability",
-                        calls.size() + " operations on " + verdict.histories().size() + " keys",
-                        linearizability),
+                        calls + " operations on " + verdict.histories().size() + " keys",
+                        reads),
                 check("watches", events + " events, complete and in order", watches));
     }
 
@@ -76,31 +69,6 @@ record HistoryChecks(WorkloadVerdict verdict) {
                         .min()
                         .orElseThrow();
         return history.lostWrites(finalValue);
-    }
-
-    private static List<Call> calls(RegisterHistory history) {
-        var calls = new ArrayList<Call>();
-        for (var write : history.writes()) {
-            calls.add(
-                    new Call(
-                            "writer",
-                            history.name(),
-                            new KeyAction.Put(Long.toString(write.value())),
-                            write.startNanos(),
-                            write.endNanos(),
-                            write.outcome()));
-        }
-        for (var read : history.reads()) {
-            calls.add(
-                    new Call(
-                            read.client(),
-                            history.name(),
-                            new KeyAction.Get(Optional.of(Long.toString(read.value()))),
-                            read.startNanos(),
-                            read.endNanos(),
-                            Outcome.ACKNOWLEDGED));
-        }
-        return calls;
     }
 
     private long sum(ToLongFunction<RegisterHistory> count) {

@@ -13,7 +13,7 @@ final class ArchitectureTest {
     static final ArchRule checkersAndPlansArePure =
             noClasses()
                     .that()
-                    .resideInAnyPackage("..chaos.linear", "..life.plan", "..life.check")
+                    .resideInAnyPackage("..life.plan", "..life.check")
                     .should()
                     .dependOnClassesThat()
                     .resideInAnyPackage(
@@ -26,7 +26,7 @@ final class ArchitectureTest {
     static final ArchRule checkersAndReportKnowNoTargetOrScenario =
             noClasses()
                     .that()
-                    .resideInAnyPackage("..chaos.linear", "..chaos.history", "..chaos.report")
+                    .resideInAnyPackage("..chaos.history", "..chaos.report")
                     .should()
                     .dependOnClassesThat()
                     .resideInAnyPackage("..chaos.targets", "..chaos.scenario", "..chaos.run");
