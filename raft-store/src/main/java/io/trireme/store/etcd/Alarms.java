@@ -38,7 +38,10 @@ final class Alarms {
                     case ACTIVATE -> raise(request);
                     case UNRECOGNIZED -> throw EtcdErrors.invalid("unknown alarm action");
                 };
-        var response = AlarmResponse.newBuilder().setHeader(headers.latest());
+        boolean reads = request.getAction() == AlarmRequest.AlarmAction.GET;
+        var response =
+                AlarmResponse.newBuilder()
+                        .setHeader(reads ? headers.latest() : headers.afterWrite());
         alarms.forEach(alarm -> response.addAlarms(member(alarm)));
         return response.build();
     }

@@ -302,7 +302,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
                 caller,
                 () ->
                         switch (access.writes().change(change.get())) {
-                            case AuthOutcome.Done _ -> response.apply(headers.latest());
+                            case AuthOutcome.Done _ -> response.apply(headers.afterWrite());
                             case AuthOutcome.Refused(var refusal) -> throw AuthErrors.of(refusal);
                         });
     }

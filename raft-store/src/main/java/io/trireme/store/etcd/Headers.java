@@ -2,6 +2,7 @@ package io.trireme.store.etcd;
 
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
+import io.trireme.store.StoreException;
 import io.trireme.store.StoreStatus;
 import io.trireme.store.etcd.wire.ResponseHeader;
 
@@ -42,6 +43,19 @@ final class Headers {
         StoreStatus status = store.status();
         long revision = Math.max(status.revision().value(), answered.get());
         return header(new Revision(revision), status.term());
+    }
+
+    /**
+     * The header of a committed write that creates no revision. The leader's reply can arrive
+     * before this member has applied the write, or earlier ones, so this waits for them as etcd
+     * does.
+     */
+    ResponseHeader afterWrite() {
+        try {
+            return at(store.currentRevision());
+        } catch (StoreException e) {
+            throw new StoreException.OutcomeUnknown("this member has not applied the write yet", e);
+        }
     }
 
     /** Of the revision that this member holds, which is how far its watches can be. */

@@ -103,7 +103,7 @@ final class KvService extends KVGrpc.KVImplBase {
                 caller,
                 () -> {
                     compact(request);
-                    return CompactionResponse.newBuilder().setHeader(headers.latest()).build();
+                    return CompactionResponse.newBuilder().setHeader(headers.afterWrite()).build();
                 });
     }
 

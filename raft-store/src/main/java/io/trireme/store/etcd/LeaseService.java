@@ -55,7 +55,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
                     return switch (access.writes().grantLease(new LeaseId(request.getID()), ttl)) {
                         case LeaseOutcome.Granted(var id, long seconds) ->
                                 LeaseGrantResponse.newBuilder()
-                                        .setHeader(headers.latest())
+                                        .setHeader(headers.afterWrite())
                                         .setID(id.value())
                                         .setTTL(seconds)
                                         .build();

@@ -8,6 +8,7 @@ import io.trireme.store.LeaseOutcome;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
 import io.trireme.store.StoreException;
+import io.trireme.store.StoreStatus;
 import io.trireme.store.Transaction;
 import io.trireme.store.TransactionOutcome;
 import io.trireme.store.auth.Auth;
@@ -30,6 +31,8 @@ final class HinderedStore extends ForwardingStore {
     private volatile CountDownLatch deleted = new CountDownLatch(0);
     private volatile StoreException commitFailure;
     private volatile LeadershipOutcome moveOutcome;
+    private volatile StoreStatus laggingStatus;
+    private volatile boolean unavailable;
 
     HinderedStore(Store store) {
         super(store);
@@ -62,8 +65,36 @@ final class HinderedStore extends ForwardingStore {
         moveOutcome = outcome;
     }
 
+    /** The status stays at the present revision, like that of a follower that lags. */
+    void lag() {
+        laggingStatus = super.status();
+    }
+
+    /** Writes are applied, but the member then fails to catch up with them. */
+    void failAfterWrites() {
+        unavailable = true;
+    }
+
+    private void requireAvailable() {
+        if (unavailable) {
+            throw new StoreException.Unavailable("this member is stopping");
+        }
+    }
+
+    @Override
+    public StoreStatus status() {
+        return laggingStatus == null ? super.status() : laggingStatus;
+    }
+
+    @Override
+    public Revision currentRevision() {
+        requireAvailable();
+        return super.currentRevision();
+    }
+
     @Override
     public void awaitDeletion(Revision floor) {
+        requireAvailable();
         deletionsAwaited.add(floor);
         try {
             deleted.await();

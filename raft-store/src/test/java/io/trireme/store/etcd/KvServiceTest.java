@@ -15,8 +15,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 
+import io.trireme.store.Bytes;
 import io.trireme.store.Revision;
 import io.trireme.store.StoreException;
+import io.trireme.store.Transaction;
 import io.trireme.store.etcd.wire.CompactionRequest;
 import io.trireme.store.etcd.wire.DeleteRangeRequest;
 import io.trireme.store.etcd.wire.DeleteRangeResponse;
@@ -287,6 +289,13 @@ class KvServiceTest {
         assertFalse(answer.isDone());
         door.hindered().finishDeletion();
         assertEquals(3, answer.get(20, TimeUnit.SECONDS).getHeader().getRevision());
+    }
+
+    @Test
+    void compactionOnALaggingMemberReturnsTheCurrentRevision() {
+        door.hindered().lag();
+        var _ = door.store().commit(Transaction.put(Bytes.utf8("a"), Bytes.EMPTY));
+        assertEquals(2, compact(2).getHeader().getRevision());
     }
 
     @Test

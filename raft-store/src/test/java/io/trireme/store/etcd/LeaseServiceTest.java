@@ -3,6 +3,7 @@ package io.trireme.store.etcd;
 import static io.grpc.Status.Code.FAILED_PRECONDITION;
 import static io.grpc.Status.Code.NOT_FOUND;
 import static io.grpc.Status.Code.OUT_OF_RANGE;
+import static io.grpc.Status.Code.UNAVAILABLE;
 import static io.trireme.store.etcd.Refused.assertRefused;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -11,7 +12,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import com.google.protobuf.ByteString;
 
 import io.grpc.stub.StreamObserver;
+import io.trireme.store.Bytes;
 import io.trireme.store.LeaseId;
+import io.trireme.store.Transaction;
 import io.trireme.store.etcd.wire.KVGrpc;
 import io.trireme.store.etcd.wire.LeaseGrantRequest;
 import io.trireme.store.etcd.wire.LeaseGrantResponse;
@@ -61,6 +64,19 @@ class LeaseServiceTest {
         assertEquals(List.of(KEY), left.getKeysList());
         assertEquals(3, revoke(7));
         assertEquals(0, kv.range(RangeRequest.newBuilder().setKey(KEY).build()).getCount());
+    }
+
+    @Test
+    void grantOnALaggingMemberReturnsTheCurrentRevision() {
+        door.hindered().lag();
+        var _ = door.store().commit(Transaction.put(Bytes.utf8("a"), Bytes.EMPTY));
+        assertEquals(2, grant(7, 60).getHeader().getRevision());
+    }
+
+    @Test
+    void committedGrantIsNeverReportedAsRefused() {
+        door.hindered().failAfterWrites();
+        assertRefused(UNAVAILABLE, "etcdserver: request timed out", () -> grant(7, 60));
     }
 
     @Test
