@@ -5,6 +5,7 @@ import io.trireme.store.CompactionOutcome;
 import io.trireme.store.RangeOutcome;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
+import io.trireme.store.StoreException;
 import io.trireme.store.TransactionOutcome;
 import io.trireme.store.TransactionOutcome.OperationResult;
 import io.trireme.store.etcd.wire.CompactionRequest;
@@ -115,11 +116,20 @@ final class KvService extends KVGrpc.KVImplBase {
         switch (access.writes().compact(floor)) {
             case CompactionOutcome.Done _ -> {
                 if (request.getPhysical()) {
-                    LongWait.run(calls, () -> store.awaitDeletion(floor));
+                    awaitDeletion(floor);
                 }
             }
             case CompactionOutcome.AlreadyCompacted _ -> throw EtcdErrors.compacted();
             case CompactionOutcome.Future _ -> throw EtcdErrors.futureRevision();
+        }
+    }
+
+    private void awaitDeletion(Revision floor) {
+        try {
+            LongWait.run(calls, () -> store.awaitDeletion(floor));
+        } catch (StoreException.Unavailable e) {
+            // "No leader" would tell the client that the compaction was not applied.
+            throw new StoreException.OutcomeUnknown("the compacted rows are not deleted yet", e);
         }
     }
 }

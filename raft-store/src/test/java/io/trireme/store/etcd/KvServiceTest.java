@@ -299,6 +299,14 @@ class KvServiceTest {
     }
 
     @Test
+    void committedPhysicalCompactionIsNeverReportedAsRefused() {
+        put("a", "1");
+        door.hindered().failAfterWrites();
+        var physical = CompactionRequest.newBuilder().setRevision(2).setPhysical(true).build();
+        assertRefused(UNAVAILABLE, "etcdserver: request timed out", () -> kv.compact(physical));
+    }
+
+    @Test
     void anotherCompactionDoesNotWaitForTheDeletion() {
         put("a", "1");
         compact(2);
