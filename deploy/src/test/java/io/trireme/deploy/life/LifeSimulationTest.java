@@ -1,0 +1,69 @@
+package io.trireme.deploy.life;
+
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import io.trireme.chaos.life.plan.PairMatrix;
+import io.trireme.chaos.life.plan.Plan;
+import io.trireme.chaos.life.plan.PlanText;
+import io.trireme.chaos.life.plan.Planner;
+import io.trireme.deploy.life.runtime.Simulated;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.util.List;
+
+/** Lives in memory with fixed seeds. {@link LifeSearchTest} has the long runs. */
+@ExtendWith(Simulated.class)
+final class LifeSimulationTest {
+    @Test
+    void sameSeedGivesTheSameTrace() throws IOException {
+        Plan plan = Planner.plan(1, 3, Life.stepTypes(), new PairMatrix(), 3);
+        Life first = passing(Life.of(plan));
+
+        assertIterableEquals(first.trace(), Life.of(plan).trace());
+        assertNotEquals(
+                first.trace().subList(0, 20),
+                Life.of(new Plan(2, 3, List.of())).trace().subList(0, 20));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OLD_CA_KEPT, rotate-ca-finish", "RECOVERY_KEY_NOT_STORED, rotate-recovery-key"})
+    void plantedDefectIsFound(String defect, String step) {
+        Life life = Defect.valueOf(defect).during(() -> Life.of(alone(step)));
+
+        assertTrue(life.failure().contains(step + " has finished, but"), life.failure());
+    }
+
+    @Test
+    void crashesFindADefectThatNothingElseShows() throws IOException {
+        Defect defect = Defect.NO_CERTIFICATE_RECOVERY;
+        Life whole = passing(defect.during(() -> Life.of(alone("renew-certificates on=1"))));
+
+        Life found =
+                defect.during(
+                        () ->
+                                Crash.allOf(whole.writes()).stream()
+                                        .map(crash -> Life.of(whole.plan(), crash))
+                                        .filter(Life::failed)
+                                        .findFirst()
+                                        .orElseThrow());
+
+        assertTrue(found.failure().contains("is not the key of"), found.failure());
+        passing(Life.of(found.plan(), found.crash()));
+    }
+
+    private static Plan alone(String step) {
+        return PlanText.parse("servers 1\nround\n" + step);
+    }
+
+    private static Life passing(Life life) throws IOException {
+        return life.failed() ? fail(life.save()) : life;
+    }
+}
