@@ -5,6 +5,7 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.CertificateAuthority;
 import io.trireme.deploy.pki.CertificateRenewal;
+import io.trireme.deploy.pki.DurableFile;
 import io.trireme.deploy.pki.Issued;
 import io.trireme.deploy.report.Problem;
 import io.trireme.deploy.report.ServerReports;
@@ -16,6 +17,7 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,6 +52,9 @@ public final class CertificateRotation implements StatusSource, AutoCloseable {
 
     /** The wall time of the last check for renewal. Owned by the thread. */
     private Instant checked = Instant.MIN;
+
+    /** Whether the pki-dir may hold temporary files. Owned by the thread. */
+    private boolean untidy;
 
     private CertificateRotation(ServerConfig config, InstantSource clock) throws IOException {
         this.keys = new LoadedKeys(config, clock);
@@ -200,8 +205,22 @@ public final class CertificateRotation implements StatusSource, AutoCloseable {
             checked = now;
             renewDue(config, now);
             renewable = checkRenewable();
+            untidy = true;
         }
+        untidy = untidy && deleteAbandonedFiles(now);
         reload();
+    }
+
+    /** No rotation would remove such a copy of a key. Returns whether to try again soon. */
+    private boolean deleteAbandonedFiles(Instant now) {
+        try {
+            return DurableFile.deleteAbandoned(config.pkiDir(), now);
+        } catch (IOException | DirectoryIteratorException e) {
+            log.atWarn()
+                    .addKeyValue("reason", e)
+                    .log("cannot delete temporary files in the pki-dir");
+            return false;
+        }
     }
 
     private void run() {

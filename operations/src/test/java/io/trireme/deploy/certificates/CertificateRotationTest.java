@@ -29,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -261,5 +262,25 @@ final class CertificateRotationTest {
                 assertThrows(ConfigException.class, new ApiCertificateNames(named)::requireAddable);
 
         assertTrue(thrown.getMessage().contains("--server s=new.example.org`"), thrown::getMessage);
+    }
+
+    @Test
+    void keyThatAKilledWriterLeftIsDeletedOnceItIsOld() throws IOException {
+        Path left =
+                Files.setLastModifiedTime(
+                        Files.createFile(pki.resolve("ca.key.1289278463724404728.new")),
+                        FileTime.from(now));
+        Path operators =
+                Files.setLastModifiedTime(
+                        Files.createFile(pki.resolve("ca.key.20261124120000.new")),
+                        FileTime.from(now));
+        rotation.poll();
+        assertTrue(Files.exists(left));
+
+        now = now.plusSeconds(60);
+        rotation.poll();
+
+        assertTrue(Files.notExists(left));
+        assertTrue(Files.exists(operators));
     }
 }

@@ -4,12 +4,23 @@ import io.trireme.api.io.Durable;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Replaces a small file atomically and durably. */
 public final class DurableFile {
+    /** The random number is longer than a time in the name of an operator's own copy. */
+    private static final Pattern TEMPORARY =
+            Pattern.compile(".+\\.(key|crt|next|pub)\\.[0-9]{15,}\\.new");
+
+    /** A younger temporary file may be that of a process which is still writing. */
+    private static final Duration ABANDONED_AFTER = Duration.ofMinutes(1);
+
     private DurableFile() {}
 
     /**
@@ -47,5 +58,34 @@ public final class DurableFile {
                 }
             }
         }
+    }
+
+    /**
+     * Deletes the copies of keys and certificates that killed writers have left in a directory.
+     *
+     * @return whether some are too recent, so that the call must be repeated
+     */
+    public static boolean deleteAbandoned(Path directory, Instant now) throws IOException {
+        boolean recent = false;
+        try (var files =
+                Files.newDirectoryStream(
+                        directory,
+                        file -> TEMPORARY.matcher(file.getFileName().toString()).matches())) {
+            for (Path file : files) {
+                try {
+                    if (Duration.between(Files.getLastModifiedTime(file).toInstant(), now)
+                                    .abs()
+                                    .compareTo(ABANDONED_AFTER)
+                            < 0) {
+                        recent = true;
+                    } else {
+                        Files.delete(file);
+                    }
+                } catch (NoSuchFileException _) {
+                    // Its writer has finished.
+                }
+            }
+        }
+        return recent;
     }
 }
