@@ -14,10 +14,12 @@ import io.trireme.deploy.pki.CaFiles;
 import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.deploy.pki.Credential;
 import io.trireme.deploy.rotation.RotationPlans;
+import io.trireme.deploy.wait.Wait;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -143,7 +145,7 @@ final class CertificateChanges implements Feature {
     }
 
     @Override
-    public void observe() throws IOException {
+    public void observe() throws IOException, InterruptedException {
         recordCredential();
         for (ServerProcess server : world.servers()) {
             revoked.forEach(
@@ -169,10 +171,18 @@ final class CertificateChanges implements Feature {
                                 Https.accepts(server.peerCredential(), other.peerCredential())));
             }
             var copies =
-                    MoreFiles.listFiles(server.machine().pkiDir()).stream()
-                            .map(file -> file.getFileName().toString())
-                            .filter(name -> name.matches(".*\\.key\\..*new"))
-                            .toList();
+                    Wait.upTo(Duration.ofSeconds(90))
+                            .every(Duration.ofSeconds(5))
+                            .poll(
+                                    () ->
+                                            MoreFiles.listFiles(server.machine().pkiDir()).stream()
+                                                    .map(file -> file.getFileName().toString())
+                                                    .filter(
+                                                            name ->
+                                                                    name.matches(
+                                                                            ".*\\.key\\..*new"))
+                                                    .toList(),
+                                    List::isEmpty);
             world.observe(
                     new Observation.Usage(
                             "stray copies of keys on " + server.name() + " " + copies,

@@ -65,7 +65,8 @@ record ProcessFaults(World world) implements Feature {
         machine.powerOff();
         context.begin();
         context.hold();
-        context.awaitOperations(OFF_MAX);
+        context.awaitOperations(
+                RoundRun.isLong(context.planned()) ? OFF_MAX : context.planned().length());
         machine.powerOn();
     }
 }

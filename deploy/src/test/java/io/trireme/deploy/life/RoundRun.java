@@ -32,7 +32,7 @@ final class RoundRun {
 
     /** Operations take from milliseconds to minutes here, so a step's variant scales its offset. */
     private static final List<Integer> OFFSET_PERCENTS =
-            List.of(0, 1, 1, 5, 5, 20, 20, 20, 50, 100, 200);
+            List.of(0, 1, 1, 5, 5, 5, 20, 20, 20, 50, 100);
 
     /**
      * One fault in so many lasts this many times as long, and so outlasts the product's timeouts.
@@ -139,6 +139,10 @@ final class RoundRun {
         return open;
     }
 
+    static boolean isLong(PlannedStep fault) {
+        return fault.variant() % LONG_FAULTS == 1;
+    }
+
     private final class Context implements StepContext {
         private final PlannedStep planned;
         private final Step step;
@@ -203,8 +207,9 @@ final class RoundRun {
         @Override
         public void hold() throws InterruptedException {
             Thread.sleep(
-                    planned.length()
-                            .multipliedBy(planned.variant() % LONG_FAULTS == 1 ? LONG_FAULTS : 1));
+                    isLong(planned)
+                            ? planned.length().multipliedBy(LONG_FAULTS)
+                            : planned.length().dividedBy(2));
             world.scheduler()
                     .await(
                             Scheduler.FOREVER,

@@ -10,7 +10,8 @@ import java.util.Optional;
 
 /** A model of a systemd service with {@code Restart=on-failure}. */
 public final class Unit {
-    private static final Duration RESTART_PAUSE = Duration.ofSeconds(5);
+    /** Shorter than the units' pause, because virtual time costs processor time. */
+    private static final Duration RESTART_PAUSE = Duration.ofSeconds(2);
 
     private final String name;
     private final Machine machine;

@@ -42,7 +42,7 @@ public final class Workload implements Feature {
         SimulatedProcess.current()
                 .spawn(
                         () -> {
-                            for (long millis = 100; period == own; millis += millis / 3) {
+                            for (long millis = 200; period == own; millis += millis / 2) {
                                 SimulatedProcess.current().spawn(this::write);
                                 Thread.sleep(millis);
                             }

@@ -65,7 +65,7 @@ public final class FileCalls {
     }
 
     private static String unique(String prefix) {
-        return prefix + Scheduler.current().random().nextLong(Long.MAX_VALUE);
+        return prefix + Scheduler.current().random().nextLong(Long.MAX_VALUE / 2, Long.MAX_VALUE);
     }
 
     @Replaces("java.nio.file.Path")

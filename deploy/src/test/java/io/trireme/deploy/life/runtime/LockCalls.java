@@ -1,6 +1,5 @@
 package io.trireme.deploy.life.runtime;
 
-import java.time.Duration;
 import java.util.Date;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionService;
@@ -32,7 +31,7 @@ public final class LockCalls {
 
     static boolean waitFor(long limit, TimeUnit unit, BooleanSupplier condition)
             throws InterruptedException {
-        return Scheduler.current().await(Duration.ofNanos(unit.toNanos(limit)), condition);
+        return Scheduler.current().await(Scheduler.current().late(unit.toNanos(limit)), condition);
     }
 
     @Replaces({LOCK, LOCK + "#lockInterruptibly"})

@@ -28,6 +28,8 @@ public final class Scheduler {
     /** Each turn takes this long, so that a loop without a pause still reaches its deadline. */
     private static final long TURN_NANOS = 10_000;
 
+    private static final long LATE_NANOS_MAX = Duration.ofSeconds(3).toNanos();
+
     /** Static, because rewritten code has no other way to it. One simulation runs at a time. */
     private static volatile Scheduler current;
 
@@ -49,6 +51,7 @@ public final class Scheduler {
     private boolean over;
     private long nanos;
     private long timersCreated;
+    private long tracedNanos;
     private long configurationChanges;
 
     private record Timer(long due, long number, Runnable action) {}
@@ -104,6 +107,7 @@ public final class Scheduler {
     }
 
     public void trace(String event) {
+        tracedNanos = nanos;
         if (!over) {
             trace.add(nanos / 1_000_000 + " ms " + event.replace(directory + "/", ""));
         }
@@ -188,6 +192,18 @@ public final class Scheduler {
             throw new InterruptedException();
         }
         return condition.getAsBoolean();
+    }
+
+    /**
+     * Lengthens a short pause while nothing happens. A real thread may be late too, and idle
+     * polling is most of a life's cost.
+     */
+    Duration late(long pauseNanos) {
+        return Duration.ofNanos(
+                pauseNanos <= 0
+                        ? 0
+                        : Math.max(
+                                pauseNanos, Math.min(2 * (nanos - tracedNanos), LATE_NANOS_MAX)));
     }
 
     Fiber running() {

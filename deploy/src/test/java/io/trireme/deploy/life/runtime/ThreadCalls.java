@@ -37,7 +37,7 @@ public final class ThreadCalls {
 
     @Replaces(THREAD)
     public static void sleep(Duration length) throws InterruptedException {
-        Scheduler.current().await(length, () -> false);
+        Scheduler.current().await(Scheduler.current().late(length.toNanos()), () -> false);
     }
 
     @Replaces(THREAD)
