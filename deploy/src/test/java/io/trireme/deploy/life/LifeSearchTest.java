@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.regex.Pattern;
 
 /** Long searches with new seeds, and the replay of a plan. */
 @ExtendWith(Simulated.class)
@@ -103,6 +104,8 @@ final class LifeSearchTest {
             int servers = Math.max(type.serversMin(), Integer.getInteger("life.servers", 3));
             Life whole = Life.of(Planner.plan(seed, servers, List.of(type), new PairMatrix(), 1));
             var crashes = new ArrayList<>(Crash.allOf(whole.writes()));
+            var wanted = Pattern.compile(System.getProperty("life.writes", "")).asPredicate();
+            crashes.removeIf(crash -> !wanted.test(whole.writes().get(crash.write())));
             Collections.shuffle(crashes, new SplittableRandom(seed));
             System.out.printf("%s has %d crashes%n", type, crashes.size());
             for (Crash crash : Iterables.limit(crashes, Integer.getInteger("life.crashes"))) {
