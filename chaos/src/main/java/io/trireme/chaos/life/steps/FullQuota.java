@@ -17,6 +17,7 @@ record FullQuota(Site site) implements Step {
     private static final String NAMESPACE = "filler";
     private static final String PATH = "/api/v1/namespaces/" + NAMESPACE + "/configmaps";
     private static final int OBJECT_BYTES = 900_000;
+    private static final int EARLY_OBJECTS = 14;
     private static final int INSUFFICIENT_STORAGE = 507;
 
     @Override
@@ -27,6 +28,11 @@ record FullQuota(Site site) implements Step {
     @Override
     public void prepare(StepContext context) throws IOException, InterruptedException {
         site.api().createNamespace(NAMESPACE);
+        // Most of the filling comes first, so that the store is full before the operations have
+        // ended.
+        for (int i = 0; i < EARLY_OBJECTS; i++) {
+            Retries.require(() -> fits(OBJECT_BYTES));
+        }
     }
 
     @Override
@@ -43,17 +49,20 @@ record FullQuota(Site site) implements Step {
     private void fill() throws IOException, InterruptedException {
         int bytes = OBJECT_BYTES;
         while (bytes > 0) {
-            var object =
-                    Map.of(
-                            "metadata",
-                            Map.of("generateName", "filler-"),
-                            "data",
-                            Map.of("value", "x".repeat(bytes)));
-            if (site.api().send("POST", PATH, object, INSUFFICIENT_STORAGE)
-                    == INSUFFICIENT_STORAGE) {
+            if (!fits(bytes)) {
                 bytes /= 8;
             }
         }
+    }
+
+    private boolean fits(int bytes) throws IOException, InterruptedException {
+        var object =
+                Map.of(
+                        "metadata",
+                        Map.of("generateName", "filler-"),
+                        "data",
+                        Map.of("value", "x".repeat(bytes)));
+        return site.api().send("POST", PATH, object, INSUFFICIENT_STORAGE) != INSUFFICIENT_STORAGE;
     }
 
     private void free() throws IOException, InterruptedException {

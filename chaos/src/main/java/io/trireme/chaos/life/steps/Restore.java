@@ -15,12 +15,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.regex.Pattern;
 
 /**
  * The loss of all servers with their keys, and a restore at their addresses from the bucket and the
  * recovery keys.
  */
 record Restore(Site site) implements Step {
+    private static final Pattern REVISION = Pattern.compile("and --to-revision (\\d+)");
 
     @Override
     public StepType type() {
@@ -42,18 +44,13 @@ record Restore(Site site) implements Step {
         String clusterId = UUID.randomUUID().toString();
         try (var _ = Undo.all(servers, LocalMachine::stopServer)) {
             List<Path> keys = site.keys().collect();
-            // Release 0.3.0 takes one key, and does not choose among several archives.
-            boolean chooses = terminal.hasRecoveryCommands();
+            // Release 0.3.0 takes one key.
+            boolean severalKeys = terminal.hasRecoveryCommands();
             var arguments =
                     new ArrayList<>(List.of("--work=" + site.cluster().directory().getParent()));
-            (chooses ? keys : List.of(keys.getLast()))
+            (severalKeys ? keys : List.of(keys.getLast()))
                     .forEach(key -> arguments.add("--recovery-key=" + key));
-            Path bucket = site.cluster().bucket();
-            Retries.require(
-                    () ->
-                            arguments.add(
-                                    (chooses ? bucket : Directories.list(bucket).getLast())
-                                            .toString()));
+            arguments.add(site.safePoint().archive().toString());
             for (Path file : Directories.list(site.cluster().pki())) {
                 Directories.delete(file);
             }
@@ -72,6 +69,15 @@ record Restore(Site site) implements Step {
                                             "store restore",
                                             arguments.toArray(String[]::new));
                             Terminal.requireSuccess(exit);
+                            // A clone may still be uploading, so the other servers get this one's
+                            // revision.
+                            REVISION.matcher(exit.output())
+                                    .results()
+                                    .filter(_ -> machine.equals(servers.getFirst()))
+                                    .forEach(
+                                            found ->
+                                                    arguments.add(
+                                                            "--to-revision=" + found.group(1)));
                             site.safePoint().abandonLaterWrites(terminal.context(), exit);
                             site.cluster().follow(machine);
                         });

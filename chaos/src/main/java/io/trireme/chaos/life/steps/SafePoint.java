@@ -4,13 +4,19 @@ import io.trireme.chaos.life.StepContext;
 import io.trireme.chaos.life.check.Observation.LossReport;
 import io.trireme.chaos.life.check.Observation.PossibleLoss;
 import io.trireme.chaos.targets.Command;
+import io.trireme.chaos.targets.Directories;
 import io.trireme.chaos.targets.LocalMachine;
 
 import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The latest time before which every write is known to be on all servers and off site. A restore or
@@ -18,6 +24,7 @@ import java.time.Instant;
  */
 final class SafePoint {
     private volatile Duration time = Duration.ZERO;
+    private volatile Optional<Path> archive = Optional.empty();
 
     /** Waits until the present is such a time. No fault may be in effect. */
     void advance(Site site, StepContext context) throws IOException, InterruptedException {
@@ -37,7 +44,26 @@ final class SafePoint {
                                         + wallClock
                                         + " do not reach the off-site archive"));
         site.keys().collect();
+        Retries.require(() -> archive = Optional.of(lastWritten(site.cluster().bucket())));
         time = now;
+    }
+
+    /**
+     * The cluster's directory in the bucket at that time. A restore cannot choose by itself once a
+     * clone has begun another.
+     */
+    Path archive() {
+        return archive.orElseThrow();
+    }
+
+    private static Path lastWritten(Path bucket) throws IOException {
+        var archives = new TreeMap<FileTime, Path>();
+        for (Path directory : Directories.list(bucket)) {
+            for (Path file : Directories.list(directory)) {
+                archives.put(Files.getLastModifiedTime(file), directory);
+            }
+        }
+        return archives.lastEntry().getValue();
     }
 
     private static boolean isOffSite(Site site, Instant time)

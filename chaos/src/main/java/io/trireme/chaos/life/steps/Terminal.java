@@ -3,6 +3,7 @@ package io.trireme.chaos.life.steps;
 import io.trireme.chaos.life.StepContext;
 import io.trireme.chaos.scenario.ScenarioFailure;
 import io.trireme.chaos.targets.Command;
+import io.trireme.chaos.targets.Directories;
 import io.trireme.chaos.targets.LocalMachine;
 import io.trireme.chaos.targets.LocalMachines;
 
@@ -21,12 +22,12 @@ import java.util.stream.Stream;
  * The administrator's terminal. It runs the build that the cluster has installed, and keeps each
  * command's output with the cluster's logs.
  *
- * @param onOutput runs when a command first prints something, and so has got past the start of its
- *     JVM
+ * @param onEffect runs when a command prints something or uses the network, and so has got past the
+ *     start of its JVM
  */
 record Terminal(
-        LocalMachines cluster, StepContext context, Runnable onOutput, Optional<Slip> slip) {
-    private static final Duration POLL = Duration.ofMillis(20);
+        LocalMachines cluster, StepContext context, Runnable onEffect, Optional<Slip> slip) {
+    private static final Duration POLL = Duration.ofMillis(100);
 
     /** An accident in typing a command. */
     interface Slip {
@@ -45,9 +46,12 @@ record Terminal(
         void awaitOutput() throws IOException, InterruptedException {
             while (Files.size(output) == 0 && !process.waitFor(POLL)) {
                 requireInTime();
+                if (usesNetwork()) {
+                    terminal.onEffect.run();
+                }
             }
             if (Files.size(output) > 0) {
-                terminal.onOutput.run();
+                terminal.onEffect.run();
             }
         }
 
@@ -74,6 +78,20 @@ record Terminal(
                     StandardOpenOption.APPEND);
             Files.delete(output);
             return exit;
+        }
+
+        /** A command may wait for a server for a long time before it prints anything. */
+        private boolean usesNetwork() {
+            try {
+                for (Path file : Directories.list(Path.of("/proc/" + process.pid(), "fd"))) {
+                    if (Files.readSymbolicLink(file).toString().contains("[eventpoll]")) {
+                        return true;
+                    }
+                }
+            } catch (IOException _) {
+                // It has just closed a file, or exited.
+            }
+            return false;
         }
 
         private void requireInTime() {
