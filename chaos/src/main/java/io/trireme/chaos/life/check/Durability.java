@@ -1,6 +1,7 @@
 package io.trireme.chaos.life.check;
 
 import io.trireme.chaos.life.check.Observation.LossReport;
+import io.trireme.chaos.life.check.Observation.MissedWrite;
 import io.trireme.chaos.life.check.Observation.PossibleLoss;
 import io.trireme.chaos.life.check.Observation.RestoreFailed;
 import io.trireme.chaos.life.check.Observation.Restored;
@@ -19,6 +20,20 @@ final class Durability {
     private Durability() {}
 
     static Stream<String> lostWrites(Observations seen) {
+        return Stream.concat(
+                missingAtTheEnd(seen),
+                seen.all(MissedWrite.class)
+                        .filter(read -> possibleLosses(seen, read.write()).isEmpty())
+                        .map(
+                                read ->
+                                        "a read from "
+                                                + read.server()
+                                                + " missed the acknowledged "
+                                                + read.write().key())
+                        .limit(1));
+    }
+
+    private static Stream<String> missingAtTheEnd(Observations seen) {
         return seen.findLast(ServerStates.class).stream()
                 .flatMap(
                         states ->
@@ -60,13 +75,7 @@ final class Durability {
                     ? Optional.empty()
                     : Optional.of("has other values than were written");
         }
-        List<PossibleLoss> causes =
-                seen.all(PossibleLoss.class)
-                        .filter(
-                                loss ->
-                                        write.acknowledged().compareTo(loss.from()) >= 0
-                                                && write.sent().compareTo(loss.until()) <= 0)
-                        .toList();
+        List<PossibleLoss> causes = possibleLosses(seen, write);
         if (causes.isEmpty()) {
             return Optional.of("lacks acknowledged writes");
         }
@@ -76,6 +85,15 @@ final class Durability {
                 ? Optional.empty()
                 : Optional.of(
                         "lost writes to " + causes.getFirst().step() + ", and nothing reported it");
+    }
+
+    private static List<PossibleLoss> possibleLosses(Observations seen, Write write) {
+        return seen.all(PossibleLoss.class)
+                .filter(
+                        loss ->
+                                write.acknowledged().compareTo(loss.from()) >= 0
+                                        && write.sent().compareTo(loss.until()) <= 0)
+                .toList();
     }
 
     static Stream<String> wrongRestores(Observations seen) {

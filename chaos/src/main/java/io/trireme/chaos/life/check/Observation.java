@@ -13,6 +13,9 @@ public interface Observation {
     record Write(String key, String value, Duration sent, Duration acknowledged)
             implements Observation {}
 
+    /** A linearizable read that did not find a write that had been acknowledged before it. */
+    record MissedWrite(String server, Write write) implements Observation {}
+
     /**
      * A step that abandons a history: a restore, a recovery, or the revert of a majority. It may
      * lose the writes that were in flight or made between the two times, and no others.

@@ -25,9 +25,11 @@ import javax.net.ssl.SSLContext;
 final class Connection implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
+    private final String name;
     private final HttpTransport transport;
 
-    Connection(URI server, SSLContext tls) {
+    Connection(String name, URI server, SSLContext tls) {
+        this.name = name;
         transport =
                 new HttpTransport(
                         HttpTransportConfig.of(List.of(server), tls)
@@ -39,11 +41,15 @@ final class Connection implements AutoCloseable {
         if (address == null) {
             throw new IOException(server + " is not a member");
         }
-        return new Connection(address, endpoints.tls());
+        return new Connection(server, address, endpoints.tls());
     }
 
     static Connection toFirst(Endpoints endpoints) throws IOException {
         return to(endpoints, endpoints.servers().firstKey());
+    }
+
+    String name() {
+        return name;
     }
 
     static ApiCall post(String path, String json) {

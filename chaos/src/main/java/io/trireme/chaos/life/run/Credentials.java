@@ -54,7 +54,7 @@ final class Credentials {
                                                     secret.getBytes(UTF_8)))
                             .orElseGet(() -> TlsContexts.trusting(ca));
             ApiCall call = ApiCall.get("/api");
-            try (var connection = new Connection(server, tls)) {
+            try (var connection = new Connection(server.getAuthority(), server, tls)) {
                 return Eventually.get(
                         () ->
                                 isAccepted(

@@ -3,6 +3,7 @@ package io.trireme.chaos.life.run;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.chaos.history.Endpoints;
+import io.trireme.chaos.life.check.Observation.MissedWrite;
 import io.trireme.chaos.life.check.Observation.ServerStates;
 import io.trireme.chaos.life.check.Observation.Write;
 import io.trireme.chaos.report.Sample;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,6 +30,9 @@ final class Ledger {
 
     private final Journal journal;
     private final AtomicInteger count = new AtomicInteger();
+    private volatile Optional<Entry> latest = Optional.empty();
+
+    private record Entry(String resource, Write write) {}
 
     Ledger(Journal journal) {
         this.journal = journal;
@@ -56,9 +61,21 @@ final class Ledger {
                         "a write was rejected: " + new String(response.body(), UTF_8));
             }
             status = Sample.Status.OK;
-            journal.observe(new Write(key, value, sent, journal.now()));
+            var write = new Write(key, value, sent, journal.now());
+            journal.observe(write);
+            latest = Optional.of(new Entry(resource, write));
         } finally {
             journal.addWrite(sent, status);
+        }
+    }
+
+    /** Reads the latest write, because a server may lack data only while a fault lasts. */
+    void readLatest(Connection server) throws IOException, InterruptedException {
+        Entry entry = latest.orElseThrow();
+        if (server.call(ApiCall.get(NAMESPACE + "/" + entry.resource() + "/" + entry.write().key()))
+                        .status()
+                == 404) {
+            journal.observe(new MissedWrite(server.name(), entry.write()));
         }
     }
 

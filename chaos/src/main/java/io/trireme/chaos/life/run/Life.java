@@ -34,6 +34,7 @@ import java.util.stream.Collectors;
 /** One cluster from its start to its end. Every part ends with the checker's verdict. */
 final class Life {
     private static final Duration WRITE_INTERVAL = Duration.ofMillis(300);
+    private static final Duration READ_INTERVAL = Duration.ofMillis(600);
     private static final Duration STATUS_INTERVAL = Duration.ofSeconds(1);
 
     private final LifeCluster cluster;
@@ -110,6 +111,7 @@ final class Life {
         boolean whole;
         try (var clients = new Clients(cluster, journal)) {
             clients.start(WRITE_INTERVAL, ledger::write);
+            clients.start(READ_INTERVAL, ledger::readLatest);
             clients.start(STATUS_INTERVAL, status::poll);
             whole =
                     run.run(steps)

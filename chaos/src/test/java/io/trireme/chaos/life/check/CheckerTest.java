@@ -7,6 +7,7 @@ import io.trireme.chaos.life.check.Observation.FencedWrites;
 import io.trireme.chaos.life.check.Observation.Impairment;
 import io.trireme.chaos.life.check.Observation.Leader;
 import io.trireme.chaos.life.check.Observation.LossReport;
+import io.trireme.chaos.life.check.Observation.MissedWrite;
 import io.trireme.chaos.life.check.Observation.OperationResult;
 import io.trireme.chaos.life.check.Observation.PossibleLoss;
 import io.trireme.chaos.life.check.Observation.RestoreFailed;
@@ -55,6 +56,13 @@ final class CheckerTest {
     void lostWriteIsFound() {
         assertEquals("", check(state(BOTH)));
         assertEquals("writes: s1 lacks acknowledged writes: b", check(state(FIRST)));
+    }
+
+    @Test
+    void writeThatWasMissingOnlyForAWhileIsFound() {
+        assertEquals(
+                "writes: a read from s1 missed the acknowledged b",
+                check(new MissedWrite("s1", new Write("b", "2", at(5), at(6))), state(BOTH)));
     }
 
     @Test
