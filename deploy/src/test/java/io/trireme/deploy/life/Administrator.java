@@ -125,6 +125,9 @@ public final class Administrator implements Feature {
 
     private Run start(String name, Hardware where, Work command) {
         var process = new SimulatedProcess("command " + name, where);
+        if (where instanceof Machine machine) {
+            machine.host(process);
+        }
         return new Run(
                 process,
                 process.submit(

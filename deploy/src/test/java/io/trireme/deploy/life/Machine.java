@@ -13,6 +13,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,6 +24,7 @@ public final class Machine implements Hardware {
     private final World world;
     private final String name;
     private final Path root;
+    private final List<SimulatedProcess> commands = new ArrayList<>();
     private final Unit serverUnit = new Unit("server", this, this::runServer);
     private final Unit runnerUnit = new Unit("runner", this, this::runTasks);
     private Optional<ServerProcess> server = Optional.empty();
@@ -115,6 +117,21 @@ public final class Machine implements Hardware {
         }
     }
 
+    @Override
+    public void sync(Path file) throws IOException {
+        for (World.DiskFault fault : world.diskFaults()) {
+            fault.sync(this, file);
+        }
+    }
+
+    /** Ends a command when the machine is off. */
+    void host(SimulatedProcess command) {
+        commands.add(command);
+        if (!isOn()) {
+            command.exit("the machine is off");
+        }
+    }
+
     public Unit serverUnit() {
         return serverUnit;
     }
@@ -135,6 +152,7 @@ public final class Machine implements Hardware {
     /** The machine stays off until each call has had its {@link #powerOn}. */
     public void powerOff() {
         outages++;
+        commands.forEach(command -> command.exit("the machine is off"));
         serverUnit.stop("the machine is off");
         runnerUnit.stop("the machine is off");
     }

@@ -35,6 +35,8 @@ public final class World {
     /** A call before each write of a file. It may sleep or throw. */
     public interface DiskFault {
         void beforeWrite(Machine machine, Path file) throws IOException;
+
+        default void sync(Machine machine, Path file) throws IOException {}
     }
 
     private World() {}

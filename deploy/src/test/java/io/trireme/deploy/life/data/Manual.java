@@ -1,0 +1,165 @@
+package io.trireme.deploy.life.data;
+
+import io.trireme.chaos.life.check.Observation;
+import io.trireme.deploy.life.Feature;
+import io.trireme.deploy.life.Machine;
+import io.trireme.deploy.life.ServerProcess;
+import io.trireme.deploy.life.World;
+import io.trireme.store.Members;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The procedures of docs/recovery.md. A round gets only those that its steps excuse, so any other
+ * need for an administrator fails the life.
+ */
+public final class Manual implements Feature {
+    /** Longer than a self-repair waits for a quorum and for a crashed learner. */
+    private static final Duration PATIENCE = Duration.ofSeconds(75);
+
+    /** The remedies, each including the earlier ones. */
+    enum Remedy {
+        NONE,
+        RESTART,
+        REJOIN,
+        RECOVER
+    }
+
+    private final World world;
+    private final Commands commands;
+    private Remedy allowed = Remedy.NONE;
+    private Optional<Duration> waitingSince = Optional.empty();
+    private Duration roundStart = Duration.ZERO;
+
+    public Manual(World world) {
+        this.world = world;
+        this.commands = new Commands(world);
+    }
+
+    void allow(Remedy remedy) {
+        allowed = allows(remedy) ? allowed : remedy;
+    }
+
+    private boolean allows(Remedy remedy) {
+        return allowed.compareTo(remedy) >= 0;
+    }
+
+    /** Notes that a step has abandoned the history since the round began. */
+    void abandon(String step) {
+        world.observe(new Observation.PossibleLoss(step, roundStart, world.now()));
+    }
+
+    /** A restored cluster has higher revisions than the one that it replaces. */
+    Optional<ServerProcess> findLeader() {
+        return world.readyServers().stream()
+                .filter(ServerProcess::leads)
+                .max(Comparator.comparing(one -> one.store().status().revision()));
+    }
+
+    @Override
+    public void repair() throws IOException {
+        waitingSince = waitingSince.or(() -> Optional.of(world.now()));
+        boolean overdue = world.now().compareTo(waitingSince.get().plus(PATIENCE)) > 0;
+        for (Machine machine : world.members()) {
+            String failure = machine.serverUnit().findFailure().map(Throwable::toString).orElse("");
+            if (failure.contains("may be the last copy of acknowledged writes")) {
+                world.observe(new Observation.LossReport(world.now(), failure));
+            }
+            Optional<ServerProcess> leader = findLeader();
+            if (allows(Remedy.REJOIN)
+                    && leader.isPresent()
+                    && !follows(machine, leader.get())
+                    && (overdue
+                            || !Commands.isInstalled(machine)
+                            || failure.contains("leave --force"))) {
+                rejoin(machine, leader.get());
+            } else if (allows(Remedy.RESTART) && Commands.isInstalled(machine)) {
+                machine.serverUnit().start();
+            }
+        }
+        if (overdue && allows(Remedy.RECOVER) && findLeader().isEmpty()) {
+            world.feature(Disasters.class).rescue();
+        }
+        waitingSince = waitingSince.filter(_ -> !overdue);
+    }
+
+    private void rejoin(Machine machine, ServerProcess leader) throws IOException {
+        Optional<Members.Member> listed = findListed(machine, leader);
+        if (listed.isEmpty()
+                || world.administrator()
+                        .run(
+                                "member remove " + machine,
+                                () ->
+                                        commands.change(
+                                                leader.machine(),
+                                                "remove",
+                                                machine.name(),
+                                                listed.get().address()))) {
+            commands.wipe(machine);
+            world.administrator()
+                    .run(
+                            "join " + machine,
+                            machine,
+                            () -> commands.join(machine, leader.machine()));
+        }
+    }
+
+    private static Optional<Members.Member> findListed(Machine machine, ServerProcess leader) {
+        return leader.store().members().all().stream()
+                .filter(one -> one.id().equals(machine.name()))
+                .findFirst();
+    }
+
+    private static boolean follows(Machine machine, ServerProcess leader) {
+        return findListed(machine, leader)
+                        .filter(
+                                one ->
+                                        !one.learner()
+                                                && one.address()
+                                                        .equals(Commands.peerAddress(machine)))
+                        .isPresent()
+                && machine.findServer()
+                        .filter(
+                                one ->
+                                        one.isReady()
+                                                && one.config()
+                                                        .clusterId()
+                                                        .equals(leader.config().clusterId()))
+                        .isPresent();
+    }
+
+    @Override
+    public List<Observation.OperationResult> results() {
+        var views = new TreeMap<String, String>();
+        world.servers()
+                .forEach(
+                        one ->
+                                views.put(
+                                        one.name(),
+                                        one.config().clusterId()
+                                                + " "
+                                                + one.store().members().all()));
+        return List.of(
+                new Observation.OperationResult(
+                        "the membership",
+                        findLeader()
+                                .filter(
+                                        leader ->
+                                                world.members().stream()
+                                                        .allMatch(one -> follows(one, leader)))
+                                .isPresent(),
+                        views));
+    }
+
+    @Override
+    public void observe() {
+        allowed = Remedy.NONE;
+        waitingSince = Optional.empty();
+        roundStart = world.now();
+    }
+}
