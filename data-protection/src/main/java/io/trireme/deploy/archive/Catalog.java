@@ -151,6 +151,20 @@ record Catalog(List<ArchiveFile> files) {
         return new Chain(full, segmentsAfter(full.last()));
     }
 
+    /** A chain with the segments that later ones overlap too, in the order of their uploads. */
+    Chain withOverlapped(Chain chain) {
+        return new Chain(
+                chain.full(),
+                files.stream()
+                        .filter(
+                                file ->
+                                        file.isSegment()
+                                                && file.last() > chain.full().last()
+                                                && file.last() <= chain.end().last())
+                        .sorted(BY_NAME)
+                        .toList());
+    }
+
     /** The chain of the newest full backup that passes a test. */
     Optional<Chain> findChain(Predicate<ArchiveFile> test) {
         return all(ArchiveFile.Kind.FULL).reversed().stream()

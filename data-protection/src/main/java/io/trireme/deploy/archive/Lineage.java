@@ -27,7 +27,8 @@ record Lineage(ArchiveSource source, RecoveryKeys keys) {
                         ? listed
                         : listed.without(file -> bypassed.contains(file.name()));
         for (ArchiveFile full : listed.all(ArchiveFile.Kind.FULL)) {
-            if (full.last() >= from && !isContinued(kept.chain(full), bypassed)) {
+            if (full.last() >= from
+                    && !isContinued(kept.withOverlapped(kept.chain(full)), bypassed)) {
                 if (from > 0) {
                     // An older full backup takes its place, and needs older segments.
                     return catalog(0);

@@ -294,8 +294,10 @@ public final class Replay {
 
     private long revisionAt(Instant time, ArchiveTimes.Period period) throws IOException {
         Predicate<ArchiveFile> earlier = period.upTo(time);
+        // A server that has lagged dates changes too late, so their first upload counts.
         Catalog.Chain chain =
                 catalog.findChain(earlier)
+                        .map(catalog::withOverlapped)
                         .map(
                                 found ->
                                         found.until(
@@ -318,7 +320,7 @@ public final class Replay {
         ArchiveFile previous =
                 segments.size() > 1 ? segments.get(segments.size() - 2) : chain.full();
         Instant since = previous.last() > period.after() ? previous.time() : period.from();
-        return Math.max(chain.full().last(), newReplay().lastRevisionAt(chain.end(), since, time));
+        return Math.max(previous.last(), newReplay().lastRevisionAt(chain.end(), since, time));
     }
 
     /** Names the nearest point before the one asked for, or else the first after it. */

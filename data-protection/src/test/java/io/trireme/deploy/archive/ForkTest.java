@@ -18,9 +18,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Machines are reverted, cloned and emptied, and no archive mixes two histories. */
 final class ForkTest {
@@ -207,6 +209,35 @@ final class ForkTest {
             String name = file.getFileName().toString();
             if (name.matches("(" + prefixes + ").*") && Files.notExists(to.resolve(name))) {
                 Files.copy(file, to.resolve(name));
+            }
+        }
+    }
+
+    /** Its first block repeats all that it has missed, with the time of its return. */
+    @Test
+    void uploaderThatWasDownHidesNeitherEarlierFilesNorTheirTimes()
+            throws IOException, InterruptedException {
+        new TestArchive(site.root().resolve("b"), store).start().close();
+        var times = new TreeMap<String, Instant>();
+        try (var first = site.server("a", store)) {
+            first.put("/k", "before the full backup");
+            first.start();
+            for (String value : List.of("one", "two")) {
+                TestSite.upload(first, value);
+                times.put(
+                        value,
+                        first.archive.status().offSite().orElseThrow().newest().orElseThrow());
+            }
+        }
+        try (var returned = site.server("b", store)) {
+            returned.put("/k", "missed");
+            TestSite.upload(returned.start(), "three");
+
+            assertEquals("three", site.restore(TestSite.LATEST, returned.key()));
+            for (var time : times.entrySet()) {
+                assertEquals(
+                        time.getKey(),
+                        site.restore(new RestoreTarget.AtTime(time.getValue()), returned.key()));
             }
         }
     }
