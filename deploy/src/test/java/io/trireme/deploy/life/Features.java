@@ -1,12 +1,12 @@
 package io.trireme.deploy.life;
-import io.trireme.deploy.life.data.Manual;
-import io.trireme.deploy.life.data.MembershipSteps;
+
+import io.trireme.deploy.life.data.Bucket;
 import io.trireme.deploy.life.data.Disasters;
 import io.trireme.deploy.life.data.DiskSteps;
 import io.trireme.deploy.life.data.MachineAccidents;
-import io.trireme.deploy.life.data.Bucket;
+import io.trireme.deploy.life.data.Manual;
+import io.trireme.deploy.life.data.MembershipSteps;
 import io.trireme.deploy.life.data.RestoreChecks;
-
 import io.trireme.deploy.life.raft.RaftStores;
 
 import java.util.List;
@@ -22,7 +22,14 @@ final class Features {
                 new Administrator(world),
                 new Workload(world),
                 new ProcessFaults(world),
-                new StoreFaults(world), new Manual(world), new MembershipSteps(world), new Disasters(world), new DiskSteps(world), new MachineAccidents(world), new Bucket(world), new RestoreChecks(world),
+                new StoreFaults(world),
+                new Manual(world),
+                new MembershipSteps(world),
+                new Disasters(world),
+                new DiskSteps(world),
+                new MachineAccidents(world),
+                new Bucket(world),
+                new RestoreChecks(world),
                 rolling,
                 new SettingChanges(world, rolling),
                 new BuildChanges(world, rolling),

@@ -12,7 +12,6 @@ import io.trireme.deploy.life.runtime.Scheduler;
 import io.trireme.deploy.life.runtime.SimulatedProcess;
 import io.trireme.deploy.upgrade.PackageFormat;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,11 +61,6 @@ public final class HostCalls {
                 .map(server -> Optional.ofNullable(server.properties().get("java.home")))
                 .map(line -> Reflection.newProxy(ProcessHandle.Info.class, (_, _, _) -> line))
                 .map(info -> Reflection.newProxy(ProcessHandle.class, (_, _, _) -> info));
-    }
-
-    @Replaces("java.io.File")
-    public static long getUsableSpace(File file) {
-        return 1L << 36;
     }
 
     private record Systemd(Machine machine) implements Services {

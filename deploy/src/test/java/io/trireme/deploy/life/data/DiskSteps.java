@@ -13,8 +13,8 @@ import io.trireme.deploy.life.SimpleStep;
 import io.trireme.deploy.life.World;
 import io.trireme.deploy.life.runtime.Replaces;
 import io.trireme.store.ratis.files.DataFolder;
-import io.trireme.store.ratis.files.DiskSpace;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -53,11 +53,9 @@ public final class DiskSteps implements Feature {
         this.world = world;
     }
 
-    @Replaces("io.trireme.store.ratis.files.DataDisk")
-    public static DiskSpace space(Path directory) {
-        return new DiskSpace(
-                World.current().feature(DiskSteps.class).isFull(directory) ? 0 : SIZE_BYTES,
-                SIZE_BYTES);
+    @Replaces("java.io.File")
+    public static long getUsableSpace(File directory) {
+        return World.current().feature(DiskSteps.class).isFull(directory.toPath()) ? 0 : SIZE_BYTES;
     }
 
     private boolean isFull(Path file) {

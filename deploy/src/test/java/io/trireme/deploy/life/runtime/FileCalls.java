@@ -130,9 +130,14 @@ public final class FileCalls {
     }
 
     @Replaces(FILES)
-    public static Path createTempFile(String prefix, String suffix, FileAttribute<?>... attributes) throws IOException { return createTempFile(createDirectories(of("/").resolve("tmp")), prefix, suffix, attributes); }
+    public static Path createTempFile(String prefix, String suffix, FileAttribute<?>... attributes)
+            throws IOException {
+        return createTempFile(
+                createDirectories(of("/").resolve("tmp")), prefix, suffix, attributes);
+    }
 
-@Replaces(FILES) public static Path createTempFile(
+    @Replaces(FILES)
+    public static Path createTempFile(
             Path directory, String prefix, String suffix, FileAttribute<?>... attributes)
             throws IOException {
         SimulatedProcess.current().requireAlive();
