@@ -2,6 +2,8 @@ package io.trireme.benchmarks.api;
 
 import io.trireme.benchmarks.load.ClosedLoop;
 
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The calls of closed loads; client and connection have one number. */
@@ -45,6 +47,33 @@ public final class Calls {
                     Protocol.JSON.encode(body),
                     status -> end.ended(status != CREATED));
         };
+    }
+
+    /** Creates one ConfigMap of 256 bytes of data with a deadline. Clients share connections. */
+    public ClosedLoop.Call createWithin(Duration deadline) {
+        var body =
+                new BodyTemplate(
+                        connections.protocol(),
+                        """
+    {"apiVersion":"v1","kind":"ConfigMap",
+     "metadata":{"name":"made-%s"},"data":{"value":"%s"}}"""
+                                .formatted(BodyTemplate.NUMBER, "x".repeat(256)));
+        return (client, end) ->
+                connections.post(
+                        client % connections.count(),
+                        CONFIG_MAPS,
+                        body.with(made.incrementAndGet()),
+                        new Receiver() {
+                            @Override
+                            public Optional<Duration> deadline() {
+                                return Optional.of(deadline);
+                            }
+
+                            @Override
+                            public void ended(int status) {
+                                end.ended(status != CREATED);
+                            }
+                        });
     }
 
     /** Creates one Secret of 768 bytes of data. */

@@ -9,6 +9,7 @@ import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -16,6 +17,9 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
 import io.netty.util.collection.IntObjectHashMap;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /** HTTP/2 with the flow control windows of Go's client. It has no channel for each stream. */
 final class Http2Exchanges extends ChannelInboundHandlerAdapter implements Exchanges {
@@ -98,6 +102,20 @@ final class Http2Exchanges extends ChannelInboundHandlerAdapter implements Excha
                             .writeData(own, stream, request.content(), 0, true, own.newPromise());
         }
         codec.flush(own);
+        receiver.deadline().ifPresent(deadline -> resetAfter(deadline, stream));
+    }
+
+    private void resetAfter(Duration deadline, int stream) {
+        Runnable reset =
+                () -> {
+                    if (open.containsKey(stream)) {
+                        var _ =
+                                codec.resetStream(
+                                        own, stream, Http2Error.CANCEL.code(), own.newPromise());
+                        codec.flush(own);
+                    }
+                };
+        var _ = own.executor().schedule(reset, deadline.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Not on this stack: the receiver may send again at once. */

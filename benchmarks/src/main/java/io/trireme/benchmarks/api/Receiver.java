@@ -2,11 +2,19 @@ package io.trireme.benchmarks.api;
 
 import io.netty.buffer.ByteBuf;
 
+import java.time.Duration;
+import java.util.Optional;
+
 /** Takes one answer as it comes. */
 @FunctionalInterface
 interface Receiver {
     /** A part of the body, to be read at once. */
     default void part(ByteBuf bytes) {}
+
+    /** The time after which an HTTP/2 client resets the stream, which ends it with status 0. */
+    default Optional<Duration> deadline() {
+        return Optional.empty();
+    }
 
     /**
      * The answer has ended.

@@ -8,6 +8,7 @@ import io.trireme.store.etcd.wire.PutRequest;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 
 /**
  * Puts of values of one size on numbered keys, one key after the other and from the start again.
@@ -30,6 +31,12 @@ final class Puts {
         this.keys = keys;
         this.valueBytes = valueBytes;
         this.pool = Keys.value(POOL_BYTES + valueBytes);
+    }
+
+    /** Puts of consecutive keys. */
+    List<PutRequest> next(int size) {
+        long last = count.addAndGet(size);
+        return LongStream.rangeClosed(last - size + 1, last).mapToObj(n -> put(n % keys)).toList();
     }
 
     PutRequest next() {

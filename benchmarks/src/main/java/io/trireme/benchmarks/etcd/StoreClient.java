@@ -6,6 +6,7 @@ import io.grpc.ManagedChannel;
 import io.trireme.benchmarks.load.ClosedLoop;
 import io.trireme.store.etcd.wire.KVGrpc;
 import io.trireme.store.etcd.wire.RangeRequest;
+import io.trireme.store.etcd.wire.TxnRequest;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,6 +34,23 @@ public final class StoreClient implements AutoCloseable {
     /** Puts of 256 bytes. The first client calls the leader. */
     public ClosedLoop.Call puts() {
         return puts.call(connect());
+    }
+
+    /** Writes with a deadline: a single put, or a transaction of several. */
+    public ClosedLoop.Call writes(int putCount, Duration deadline) {
+        var stubs = KvStubs.of(connect());
+        return (client, end) -> {
+            var stub = stubs.of(client).withDeadlineAfter(deadline);
+            if (putCount == 1) {
+                stub.put(puts.next(), Answers.observer(_ -> {}, end));
+                return;
+            }
+            var transaction = TxnRequest.newBuilder();
+            for (var put : puts.next(putCount)) {
+                transaction.addSuccessBuilder().setRequestPut(put);
+            }
+            stub.txn(transaction.build(), Answers.observer(_ -> {}, end));
+        };
     }
 
     /** Linearizable ranges of one key. */

@@ -14,7 +14,8 @@ public final class OverloadFigures {
         SMALL,
         GROWTH,
         IDLE,
-        FLOOD
+        FLOOD,
+        RETRIES
     }
 
     private OverloadFigures() {}
@@ -25,14 +26,26 @@ public final class OverloadFigures {
                 Arguments.parse(
                         arguments,
                         Map.of(
-                                "phases", "secrets,small,growth,idle,flood",
-                                "max", "1000000",
-                                "lists", "20",
-                                "objects", "5000",
-                                "crds", "400",
-                                "settle", "90",
-                                "idle", "30",
-                                "seconds", "10"));
+                                "phases",
+                                "secrets,small,growth,idle,flood,retries",
+                                "writes",
+                                Arguments.all(RetryStorm.Writes.class),
+                                "warmup",
+                                "60",
+                                "max",
+                                "1000000",
+                                "lists",
+                                "20",
+                                "objects",
+                                "5000",
+                                "crds",
+                                "400",
+                                "settle",
+                                "90",
+                                "idle",
+                                "30",
+                                "seconds",
+                                "10"));
         var phases = given.some("phases", Phase.class);
         System.out.println("Machine: " + Machine.describe() + "\n\n" + Figure.HEADER);
         boolean met = true;
@@ -53,6 +66,7 @@ public final class OverloadFigures {
             case IDLE ->
                     IdleDefinitions.measure(
                             given.count("crds"), seconds(given, "settle"), seconds(given, "idle"));
+            case RETRIES -> RetryStorm.measure(given);
             case FLOOD -> TenantFlood.measure(seconds(given, "seconds"));
         };
     }
