@@ -24,6 +24,7 @@ import io.trireme.serving.http.RequestHandler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -31,8 +32,9 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
- * The path of a request: info → authentication → audit → impersonation → flow control →
- * authorization → handler. Failures of every step become replies here, by {@link StatusReplies}.
+ * The path of a request: info → authentication → audit → impersonation → load shedding → flow
+ * control → authorization → handler. Failures of every step become replies here, by {@link
+ * StatusReplies}.
  */
 public final class RequestChain implements RequestHandler, AutoCloseable {
     private static final String AUDIT_ID = "Audit-Id";
@@ -43,6 +45,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
     private final Authentication authentication;
     private final Auditor auditor;
     private final Impersonation impersonation;
+    private final LoadShedding shedding;
     private final FlowControl flowControl;
     private final ConcurrencyLimit concurrency;
     private final Authorization authorization;
@@ -93,6 +96,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
                         parts.limits().queueWaitMax(),
                         parts.handler()::objectCount,
                         parts.metrics());
+        this.shedding = new LoadShedding(parts.limits(), parts.metrics(), System::nanoTime);
         this.concurrency = new ConcurrencyLimit(parts.limits(), parts.metrics());
         this.authorization = new Authorization(parts.authorizer());
         this.handler = parts.handler();
@@ -155,7 +159,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         int code = 0;
         var audit = auditor.begin(id, request, info);
         boolean bodyPending = false;
-        try (var held = new Held()) {
+        try (var held = new Held(inProcess ? Optional.empty() : Optional.of(target))) {
             var answer = audit.responding(answer(named(request, id), info, identity, held, audit));
             var reply = withId(answer, id, held.flowHeaders);
             code = reply.status();
@@ -183,10 +187,15 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         return RequestInfo.isStream(target) || passedOn.test(target);
     }
 
-    /** The permit and the flow control headers of a request, once it has them. */
+    /** A request's network client, and its permit and flow control headers once it has them. */
     private static final class Held implements AutoCloseable {
+        private final Optional<Target> client;
         private Permit permit = Permit.NONE;
         private UnaryOperator<HttpHeaders> flowHeaders = UnaryOperator.identity();
+
+        Held(Optional<Target> client) {
+            this.client = client;
+        }
 
         @Override
         public void close() {
@@ -237,12 +246,19 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         var user = impersonated.orElse(caller);
         var route = flowControl.classify(info, user);
         held.flowHeaders = route::addTo;
-        held.permit = concurrency.enter(route, request, info, user);
-        try (var _ = concurrency.enterSetup(route, request, info, user)) {
-            authorization.check(Attributes.of(info, user, request.query()));
-            audit.authorized();
-            return handler.handle(BearerProtocol.takenFrom(request), info, user);
-        }
+        ScopedValue.CallableOp<ApiReply, InterruptedException> steps =
+                () -> {
+                    held.permit = concurrency.enter(route, request, info, user);
+                    LoadShedding.requireClient();
+                    try (var _ = concurrency.enterSetup(route, request, info, user)) {
+                        authorization.check(Attributes.of(info, user, request.query()));
+                        audit.authorized();
+                        return handler.handle(BearerProtocol.takenFrom(request), info, user);
+                    }
+                };
+        return held.client.isPresent()
+                ? shedding.run(request, info, user, held.client.get(), steps)
+                : steps.call();
     }
 
     /**

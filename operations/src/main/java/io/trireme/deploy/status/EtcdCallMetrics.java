@@ -58,16 +58,21 @@ public final class EtcdCallMetrics implements MetricSource {
                 "grpc_server_msg_sent_total",
                 "Number of messages sent to etcd clients.",
                 MethodCalls::sent);
-        bytes(
+        total(
                 text,
                 "etcd_network_client_grpc_received_bytes_total",
                 "Bytes received from etcd clients.",
                 calls.receivedBytes());
-        bytes(
+        total(
                 text,
                 "etcd_network_client_grpc_sent_bytes_total",
                 "Bytes sent to etcd clients.",
                 calls.sentBytes());
+        total(
+                text,
+                "trireme_etcd_shed_calls_total",
+                "Number of etcd API calls dropped before they had any effect.",
+                calls.shedCalls());
     }
 
     private static void counter(
@@ -86,7 +91,7 @@ public final class EtcdCallMetrics implements MetricSource {
         return List.of(method.method(), method.service(), method.type());
     }
 
-    private static void bytes(PrometheusText text, String name, String help, long value) {
+    private static void total(PrometheusText text, String name, String help, long value) {
         text.head(name, help, "counter");
         text.sample(name, List.of(), List.of(), (double) value);
     }

@@ -27,6 +27,7 @@ public final class CallMetrics {
     private final SortedMap<String, Counts> methods = new TreeMap<>();
     private final LongAdder receivedBytes = new LongAdder();
     private final LongAdder sentBytes = new LongAdder();
+    private final LongAdder shed = new LongAdder();
 
     CallMetrics(Collection<ServerServiceDefinition> services) {
         for (ServerServiceDefinition service : services) {
@@ -73,6 +74,15 @@ public final class CallMetrics {
     /** The size of all messages to clients, uncompressed and without framing. */
     public long sentBytes() {
         return sentBytes.sum();
+    }
+
+    /** The KV calls that were dropped before they had any effect. */
+    public long shedCalls() {
+        return shed.sum();
+    }
+
+    void callShed() {
+        shed.increment();
     }
 
     ServerStreamTracer.Factory tracers() {

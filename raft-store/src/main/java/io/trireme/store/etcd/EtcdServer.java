@@ -8,6 +8,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.trireme.overload.LoadShedder;
 import io.trireme.store.Store;
 import io.trireme.store.tls.PemReader;
 
@@ -88,7 +89,8 @@ public final class EtcdServer implements AutoCloseable {
                             .addStreamTracerFactory(metrics.tracers());
             services.forEach(builder::addService);
             door.interceptors().forEach(builder::intercept);
-            KvCallDispatch.install(builder, calls);
+            KvCallDispatch.install(
+                    builder, calls, new LoadShedder(System::nanoTime, metrics::callShed));
             Server server = builder.build().start();
             LOG.atInfo()
                     .addKeyValue("address", server.getListenSockets())

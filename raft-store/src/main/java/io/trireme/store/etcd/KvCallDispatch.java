@@ -1,6 +1,9 @@
 package io.trireme.store.etcd;
 
+import com.google.protobuf.MessageLite;
+
 import io.grpc.Context;
+import io.grpc.Deadline;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerBuilder;
@@ -9,10 +12,14 @@ import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.trireme.overload.LoadShedder;
+import io.trireme.overload.LoadShedder.Ticket;
 import io.trireme.store.etcd.wire.KVGrpc;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -25,13 +32,34 @@ import java.util.function.Consumer;
 final class KvCallDispatch implements ServerInterceptor, ServerCallExecutorSupplier {
     private final Executor threads;
 
-    private KvCallDispatch(Executor threads) {
+    private final LoadShedder shedder;
+
+    /**
+     * Calls of one method with similar deadlines. Impatient clients thus put no limit on the calls
+     * of patient ones.
+     *
+     * @param timeoutClass changes with each factor of four
+     */
+    private record FlowKey(String method, int timeoutClass) {
+        static FlowKey of(ServerCall<?, ?> call, Deadline deadline) {
+            long millis =
+                    deadline == null
+                            ? Long.MAX_VALUE
+                            : deadline.timeRemaining(TimeUnit.MILLISECONDS);
+            return new FlowKey(
+                    call.getMethodDescriptor().getFullMethodName(),
+                    Long.numberOfLeadingZeros(Math.max(0, millis)) / 2);
+        }
+    }
+
+    private KvCallDispatch(Executor threads, LoadShedder shedder) {
+        this.shedder = shedder;
         this.threads = threads;
     }
 
     /** Sets the server's executors. Call it after all other interceptors have been added. */
-    static void install(ServerBuilder<?> server, Executor threads) {
-        var dispatch = new KvCallDispatch(threads);
+    static void install(ServerBuilder<?> server, Executor threads, LoadShedder shedder) {
+        var dispatch = new KvCallDispatch(threads, shedder);
         server.directExecutor().callExecutor(dispatch).intercept(dispatch);
     }
 
@@ -63,6 +91,8 @@ final class KvCallDispatch implements ServerInterceptor, ServerCallExecutorSuppl
         /** Completes when the task is done with the listener, which is not thread-safe. */
         private final CompletableFuture<ServerCall.Listener<Q>> served = new CompletableFuture<>();
 
+        private final FlowKey flow;
+        private Ticket ticket;
         private Q request;
         private boolean rejected;
 
@@ -70,6 +100,7 @@ final class KvCallDispatch implements ServerInterceptor, ServerCallExecutorSuppl
             this.call = call;
             this.headers = headers;
             this.next = next;
+            this.flow = FlowKey.of(call, Context.current().getDeadline());
         }
 
         @Override
@@ -84,8 +115,54 @@ final class KvCallDispatch implements ServerInterceptor, ServerCallExecutorSuppl
 
         @Override
         public void onHalfClose() {
-            if (!rejected) {
-                threads.execute(Context.current().wrap(this::serve));
+            if (rejected) {
+                return;
+            }
+            ticket =
+                    shedder.enter(
+                            flow,
+                            request instanceof MessageLite message
+                                    ? message.getSerializedSize()
+                                    : 0);
+            Runnable task = Context.current().wrap(this::serveOrShed);
+            var _ =
+                    ticket.admitted()
+                            .thenAccept(
+                                    admitted -> {
+                                        if (admitted) {
+                                            start(task);
+                                        } else {
+                                            shed();
+                                        }
+                                    });
+        }
+
+        private void start(Runnable task) {
+            try {
+                threads.execute(task);
+            } catch (RejectedExecutionException _) {
+                // The ticket stays open, because no waiting call could run in its place.
+                call.close(EtcdErrors.stopped().getStatus(), new Metadata());
+            }
+        }
+
+        private void shed() {
+            if (!call.isCancelled()) {
+                call.close(EtcdErrors.tooManyRequests().getStatus(), new Metadata());
+            }
+        }
+
+        private void serveOrShed() {
+            try (var running = ticket) {
+                if (running.shedIfAbandoned()) {
+                    shed();
+                } else {
+                    running.call(
+                            () -> {
+                                serve();
+                                return null;
+                            });
+                }
             }
         }
 
@@ -112,6 +189,9 @@ final class KvCallDispatch implements ServerInterceptor, ServerCallExecutorSuppl
 
         @Override
         public void onCancel() {
+            if (ticket != null) {
+                ticket.abandon();
+            }
             onceServed(ServerCall.Listener::onCancel);
         }
 

@@ -8,6 +8,7 @@ import io.grpc.Server;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.MetadataUtils;
+import io.trireme.overload.LoadShedder;
 import io.trireme.store.memory.InMemoryStore;
 
 import java.io.IOException;
@@ -52,7 +53,7 @@ final class InMemoryDoor implements AutoCloseable {
         var builder = InProcessServerBuilder.forName(name);
         door.services().forEach(builder::addService);
         door.interceptors().forEach(builder::intercept);
-        KvCallDispatch.install(builder, calls);
+        KvCallDispatch.install(builder, calls, new LoadShedder(System::nanoTime, () -> {}));
         try {
             server = builder.build().start();
         } catch (IOException e) {

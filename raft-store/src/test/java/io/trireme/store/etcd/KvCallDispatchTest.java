@@ -2,6 +2,8 @@ package io.trireme.store.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.protobuf.ByteString;
+
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -15,6 +17,7 @@ import io.grpc.Status;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.trireme.overload.LoadShedder;
 import io.trireme.store.etcd.wire.KVGrpc;
 import io.trireme.store.etcd.wire.PutRequest;
 import io.trireme.store.etcd.wire.PutResponse;
@@ -24,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -71,7 +75,8 @@ final class KvCallDispatchTest {
         String name = InProcessServerBuilder.generateName();
         var service = new Service();
         var builder = InProcessServerBuilder.forName(name).addService(service).intercept(service);
-        KvCallDispatch.install(builder, tasks::add);
+        KvCallDispatch.install(
+                builder, tasks::add, new LoadShedder(() -> 0, () -> steps.add("shed")));
         server = builder.build().start();
         channel = InProcessChannelBuilder.forName(name).directExecutor().build();
     }
@@ -83,7 +88,12 @@ final class KvCallDispatchTest {
     }
 
     private ClientCall<PutRequest, PutResponse> send(int requests) {
-        var call = channel.newCall(KVGrpc.getPutMethod(), CallOptions.DEFAULT);
+        return send(requests, PutRequest.getDefaultInstance(), CallOptions.DEFAULT);
+    }
+
+    private ClientCall<PutRequest, PutResponse> send(
+            int requests, PutRequest request, CallOptions options) {
+        var call = channel.newCall(KVGrpc.getPutMethod(), options);
         call.start(
                 new ClientCall.Listener<>() {
                     @Override
@@ -94,7 +104,7 @@ final class KvCallDispatchTest {
                 new Metadata());
         call.request(1);
         for (int i = 0; i < requests; i++) {
-            call.sendMessage(PutRequest.getDefaultInstance());
+            call.sendMessage(request);
         }
         call.halfClose();
         return call;
@@ -118,7 +128,7 @@ final class KvCallDispatchTest {
 
         tasks.getFirst().run();
 
-        assertEquals(List.of("start", "cancel"), steps);
+        assertEquals(List.of("shed"), steps);
     }
 
     @Test
@@ -160,5 +170,46 @@ final class KvCallDispatchTest {
 
         assertEquals(Status.Code.INTERNAL, result);
         assertEquals(List.of(), tasks);
+    }
+
+    /** Returns the number of tasks, which is above the limit. */
+    private int overload() {
+        for (int i = 0; i < 20; i++) {
+            send(1);
+        }
+        send(1).cancel("gave up", null);
+        return tasks.size();
+    }
+
+    @Test
+    void aCallOverTheLimitGetsItsThreadWhenOthersEnd() {
+        int running = overload();
+        send(1);
+        assertEquals(running, tasks.size());
+        List.copyOf(tasks).forEach(Runnable::run);
+        assertEquals(running + 1, tasks.size());
+    }
+
+    @Test
+    void aCallWithAnotherDeadlineDoesNotWait() {
+        int running = overload();
+        send(
+                1,
+                PutRequest.getDefaultInstance(),
+                CallOptions.DEFAULT.withDeadlineAfter(Duration.ofHours(1)));
+        assertEquals(running + 1, tasks.size());
+    }
+
+    @Test
+    void aCallWithoutRoomToWaitIsRejectedAndNotRun() {
+        int running = overload();
+        var large =
+                PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[1 << 20])).build();
+        for (int i = 0; i < 32; i++) {
+            send(1, large, CallOptions.DEFAULT);
+        }
+        assertEquals(Status.Code.RESOURCE_EXHAUSTED, result);
+        assertEquals(List.of("shed"), steps);
+        assertEquals(running, tasks.size());
     }
 }

@@ -253,7 +253,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
                         server.sender().send(request, answer, framing, reply);
                     };
             switch (whole.body()) {
-                case WITHIN_LIMITS -> server.handler().handle(request, target);
+                case WITHIN_LIMITS -> server.handler().handle(request, reply.target(target));
                 case TOO_LARGE -> target.send(tooLarge(request));
                 case NO_ROOM -> target.send(noRoom(request));
             }

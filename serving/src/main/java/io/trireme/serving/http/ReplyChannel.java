@@ -18,10 +18,12 @@ import io.netty.handler.codec.http2.DefaultHttp2GoAwayFrame;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2FrameCodec;
 import io.netty.handler.codec.http2.Http2StreamChannel;
+import io.trireme.apiserver.ApiReply;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -46,6 +48,7 @@ final class ReplyChannel {
 
     private final Channel channel;
     private final Duration stallMax;
+    private final CompletableFuture<Void> departure = new CompletableFuture<>();
 
     // Guarded by this.
     private int inFlightBytes;
@@ -221,8 +224,24 @@ final class ReplyChannel {
         start(action);
     }
 
+    /** Returns a target that reports the loss of this client without waiting for a thread. */
+    RequestHandler.Target target(RequestHandler.Target sender) {
+        return new RequestHandler.Target() {
+            @Override
+            public void send(ApiReply reply) throws IOException, InterruptedException {
+                sender.send(reply);
+            }
+
+            @Override
+            public void whenClientGone(Runnable action) {
+                var _ = departure.thenRun(action);
+            }
+        };
+    }
+
     /** The client has left: writes fail from now on. */
     void clientGone() {
+        departure.complete(null);
         Runnable action;
         Runnable other;
         synchronized (this) {

@@ -31,5 +31,11 @@ public interface RequestHandler {
          * @throws IOException the client is gone or too slow, or the body could not be made
          */
         void send(ApiReply reply) throws IOException, InterruptedException;
+
+        /**
+         * Runs an action once the client has closed the stream or the connection, even after the
+         * reply. It must not block.
+         */
+        default void whenClientGone(Runnable action) {}
     }
 }

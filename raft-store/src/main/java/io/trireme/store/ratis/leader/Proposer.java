@@ -2,6 +2,8 @@ package io.trireme.store.ratis.leader;
 
 import com.codahale.metrics.Histogram;
 
+import io.trireme.overload.LoadShedder;
+import io.trireme.overload.LoadShedder.Ticket;
 import io.trireme.store.StoreException;
 import io.trireme.store.core.Command;
 import io.trireme.store.core.CommandOutcome;
@@ -67,6 +69,7 @@ public final class Proposer implements AutoCloseable {
             List<Command> commands,
             long sizeBytes,
             long deadlineNanos,
+            Optional<Ticket> ticket,
             CompletableFuture<List<CommandOutcome>> answer) {}
 
     private record Batch(Entry entry, List<Call> calls) {}
@@ -115,6 +118,7 @@ public final class Proposer implements AutoCloseable {
                         commands,
                         size,
                         System.nanoTime() + timeouts.request().toNanos(),
+                        LoadShedder.findCurrent(),
                         new CompletableFuture<>());
         Optional<Batch> next;
         lock.lock();
@@ -160,11 +164,22 @@ public final class Proposer implements AutoCloseable {
                 && (calls.isEmpty()
                         || size + waiting.peek().sizeBytes() <= limits.entryBytesMax())) {
             Call call = waiting.remove();
+            waitingBytes -= call.sizeBytes();
+            // This is the last chance: an entry with a sequence number must be resent unchanged.
+            if (call.ticket().isPresent() && call.ticket().get().shedIfAbandoned()) {
+                call.answer()
+                        .completeExceptionally(
+                                new StoreException.Overloaded("the client has given up"));
+                continue;
+            }
+            call.ticket().ifPresent(Ticket::proposed);
             calls.add(call);
             size += call.sizeBytes();
             commands.addAll(call.commands());
         }
-        waitingBytes -= size;
+        if (calls.isEmpty()) {
+            return Optional.empty();
+        }
         inFlight.add(++sequence);
         entrySizes.update(commands.size());
         return Optional.of(new Batch(new Entry(client, sequence, commands), calls));

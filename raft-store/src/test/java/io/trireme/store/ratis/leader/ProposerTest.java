@@ -2,10 +2,12 @@ package io.trireme.store.ratis.leader;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.codahale.metrics.MetricRegistry;
 
+import io.trireme.overload.LoadShedder;
 import io.trireme.store.Bytes;
 import io.trireme.store.StoreException;
 import io.trireme.store.Transaction;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -87,6 +90,43 @@ final class ProposerTest {
                 new ScriptedLeader(
                         _ -> CompletableFuture.completedFuture(ScriptedLeader.overloaded()));
         assertThrows(StoreException.Overloaded.class, () -> proposer(full).propose(put("/a", 1)));
+    }
+
+    @Test
+    void aWriteThatIsAbandonedInTheQueueIsNeverSentAndFreesItsBytes() throws Exception {
+        var ticket = new LoadShedder(() -> 0, () -> {}).enter("flow", 0);
+        Command later = put("/later", MORE_THAN_HALF_BYTES);
+        beginInFlight(put("/flies", 1));
+        Future<CommandOutcome> shed =
+                writers.submit(
+                        () ->
+                                ticket.call(
+                                        () ->
+                                                proposer.propose(
+                                                        put("/shed", MORE_THAN_HALF_BYTES))));
+        eventually(() -> proposer.waitingCount() == 1);
+
+        ticket.abandon();
+        serveAll();
+
+        assertInstanceOf(
+                StoreException.Overloaded.class,
+                assertThrows(ExecutionException.class, shed::get).getCause());
+        proposer.propose(later);
+        assertEquals(List.of(put("/flies", 1), later), sent());
+        assertEquals(2, leader.received().getLast().sequence());
+    }
+
+    @Test
+    void aRequestThatHasWrittenIsNotShed() throws Exception {
+        var ticket = new LoadShedder(() -> 0, () -> {}).enter("flow", 0);
+        serveAll();
+        ticket.call(() -> proposer.propose(put("/first", 1)));
+
+        ticket.abandon();
+        ticket.call(() -> proposer.propose(put("/second", 1)));
+
+        assertEquals(List.of(put("/first", 1), put("/second", 1)), sent());
     }
 
     private void beginInFlight(Command command) {
