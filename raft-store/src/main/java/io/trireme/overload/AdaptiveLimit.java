@@ -15,9 +15,6 @@ final class AdaptiveLimit {
     private static final long QUIET_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
     private static final int PATIENCE_SAMPLES = 16;
 
-    /** A round of abandoned requests halves the limit. */
-    private static final double DECREASE = 0.5;
-
     /** A round of fast requests adds a quarter, and any other round adds one request. */
     private static final double FAST_INCREASE = 0.25;
 
@@ -48,9 +45,11 @@ final class AdaptiveLimit {
         lastAbandonedNanos = now;
     }
 
-    /** Records that a request has run in vain. */
+    /**
+     * Records that a request has run in vain. The limit falls to the number that finish in time.
+     */
     void decrease() {
-        limit = Math.max(MIN, limit - DECREASE);
+        limit = Math.max(MIN, limit - 1);
     }
 
     /** Records that a request has finished in time while others waited. */

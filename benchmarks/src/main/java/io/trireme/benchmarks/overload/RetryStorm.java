@@ -30,7 +30,7 @@ final class RetryStorm {
     private static final int CONNECTIONS = 256;
 
     private static final int PEAK_CLIENTS = 256;
-    private static final int TRANSACTION_PUTS = 16;
+    private static final int TRANSACTION_PUTS = 64;
     private static final double OVERLOAD = 3;
     private static final double LIGHT_LOAD = 0.1;
 
@@ -99,7 +99,10 @@ final class RetryStorm {
         double attempts = (writers.attempts() - earlier) / seconds;
         var recovery = secondsToNormal(writers, light, normalMillis);
         // The JVMs have compiled more by now, which must not count in the result's favor.
-        double after = ClosedLoop.run(PEAK_CLIENTS, DEADLINE, half, patient).perSecond();
+        double after =
+                recovery.isPresent()
+                        ? ClosedLoop.run(PEAK_CLIENTS, DEADLINE, half, patient).perSecond()
+                        : 0;
         double share = useful / Math.max(before, after);
         return List.of(
                 new Figure(
@@ -107,12 +110,11 @@ final class RetryStorm {
                         "70 % of the peak",
                         String.format(
                                 Locale.ROOT,
-                                "%.0f %%: %,.0f/s of %,.0f attempts/s; peak %,.0f/s before, %,.0f/s after",
+                                "%.0f %%: %,.0f/s of %,.0f attempts/s; peak %,.0f/s",
                                 100 * share,
                                 useful,
                                 attempts,
-                                before,
-                                after),
+                                Math.max(before, after)),
                         share >= 0.7),
                 new Figure(
                         what + ": normal latency after that load",
