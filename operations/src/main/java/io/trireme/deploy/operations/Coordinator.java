@@ -39,7 +39,7 @@ final class Coordinator {
             return;
         }
         if (state.isSkipped(operations.cluster())) {
-            var _ = operations.update(version, state.skip());
+            skip(version, state, nanos);
             return;
         }
         List<Object> position =
@@ -66,6 +66,18 @@ final class Coordinator {
                                             detail.isEmpty() ? "" : ": " + detail)
                             : describeUnclaimed(task);
             var _ = operations.update(version, state.timeOut(reason, operations.cluster()));
+        }
+    }
+
+    /** Gives a server time to return first: one that repairs itself is no member for a moment. */
+    private void skip(Version version, Transitions state, long nanos) {
+        List<Object> position = List.of(version.revision());
+        if (!position.equals(watched)) {
+            watched = position;
+            sinceNanos = nanos;
+        }
+        if (state.step().skippable() || nanos - sinceNanos > CLAIM_TIMEOUT.toNanos()) {
+            var _ = operations.update(version, state.skip());
         }
     }
 

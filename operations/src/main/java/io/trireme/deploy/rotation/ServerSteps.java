@@ -133,6 +133,12 @@ final class ServerSteps {
                                                     server + " has joined meanwhile; start again"));
             envelopes.put(server, Envelope.seal(recipient.publicKey(), operation, secrets));
         }
+        // One that is repairing itself will be back, and would find no envelope.
+        for (String server : attempt.argument(RotationPlans.SERVERS).split(",", -1)) {
+            if (!envelopes.containsKey(server)) {
+                throw new TaskFailedException(server + " has left meanwhile; start again");
+            }
+        }
         store.putEnvelopes(new RotationStore.Envelopes(operation, envelopes));
     }
 

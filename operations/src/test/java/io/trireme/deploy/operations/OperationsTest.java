@@ -235,6 +235,24 @@ final class OperationsTest {
     }
 
     @Test
+    void serverIsSkippedOnlyIfItStaysOutOfTheMembership() throws Exception {
+        submit("a");
+        var coordinator = new Coordinator(operations);
+        long limit = Coordinator.CLAIM_TIMEOUT.toNanos();
+        Machine repairing = machines.removeFirst();
+        coordinator.step(0);
+        coordinator.step(limit);
+        machines.addFirst(repairing);
+        assertEquals(List.of("server-1"), finish(1));
+
+        machines.remove(1);
+        coordinator.step(2 * limit);
+        assertEquals(List.of(), progress().skipped());
+        coordinator.step(3 * limit + 1);
+        assertEquals(List.of("server-2"), progress().skipped());
+    }
+
+    @Test
     void failuresAfterTheIrreversibleStepPause() throws Exception {
         submit("a");
         finish(6);

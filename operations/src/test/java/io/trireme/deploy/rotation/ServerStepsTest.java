@@ -53,6 +53,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The steps on the pki-dirs of two servers, which share only the store. */
@@ -63,7 +64,8 @@ final class ServerStepsTest {
     @TempDir private Path directory;
     private final InMemoryStore memory = new InMemoryStore();
     private final RotationStore store = new RotationStore(memory, () -> NAMES);
-    private Map<String, String> arguments = Map.of();
+    private final Map<String, String> arguments =
+            new TreeMap<>(Map.of(RotationPlans.SERVERS, "a,b"));
     private String operation = "first";
     private Instant now = Instant.now().minusSeconds(60);
 
@@ -135,7 +137,7 @@ final class ServerStepsTest {
     }
 
     private void check(String server) throws IOException {
-        arguments = Map.of(RotationPlans.SIGNERS, new CaFiles(pki("a")).signersDigest(now));
+        arguments.put(RotationPlans.SIGNERS, new CaFiles(pki("a")).signersDigest(now));
         on(server, ServerSteps::check);
     }
 
@@ -427,5 +429,14 @@ final class ServerStepsTest {
     private void assertFails(String words, Work work) {
         String message = assertThrows(TaskFailedException.class, () -> on("b", work)).getMessage();
         assertTrue(message.contains(words), message);
+    }
+
+    @Test
+    void noKeyIsCreatedWhileAPlannedServerIsNoMember() throws IOException {
+        everywhere(ServerSteps::prepareRecoveryKey);
+        arguments.put(RotationPlans.SERVERS, "a,b,c");
+
+        assertThrows(TaskFailedException.class, () -> on("a", ServerSteps::generateRecoveryKey));
+        assertTrue(store.findEnvelopes().isEmpty());
     }
 }
