@@ -137,7 +137,8 @@ public final class CertificateRotation implements StatusSource, AutoCloseable {
     public void addToReport(ObjectNode report) {
         report.putObject("certificates")
                 .put("expire", expiry.findEarliest().map(Instant::toString).orElse(null))
-                .put("renewable", renewable);
+                .put("renewable", renewable)
+                .put("trust", keys.digest());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.trireme.deploy.certificates;
 
 import io.trireme.api.pem.ClusterTrust;
+import io.trireme.api.text.Sha256;
 import io.trireme.apiserver.tokens.TokenKeys;
 import io.trireme.controllers.certificates.CertificateSigner;
 import io.trireme.controllers.certificates.CertificateTerms;
@@ -17,6 +18,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The cluster CA and the service account key that a server uses, which a rotation changes. */
@@ -66,6 +68,17 @@ public final class LoadedKeys {
                 bundle.signerPem(),
                 tokens.map(keys -> keys.get().signingKeyId()).orElse(""),
                 rotating || bundle.rotated());
+    }
+
+    /** Equal on servers that accept the same credentials, whether or not they have the CA's key. */
+    String digest() {
+        return Sha256.hex(
+                bundle().cas().stream()
+                                .map(one -> Sha256.hex(one.getPublicKey().getEncoded()))
+                                .distinct()
+                                .sorted()
+                                .collect(Collectors.joining())
+                        + tokens.map(keys -> keys.get().signingKeyId()).orElse(""));
     }
 
     /** Signs with the current key; empty if the server has started without one. */

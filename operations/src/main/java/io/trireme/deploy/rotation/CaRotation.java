@@ -37,11 +37,13 @@ import tools.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** One server's part in CA rotations: the kind of operation, its routes and its status. */
 public final class CaRotation implements StatusSource, OperationKind, OperationLoops.Observer {
@@ -228,15 +230,39 @@ public final class CaRotation implements StatusSource, OperationKind, OperationL
         if (!action.isEmpty()) {
             return List.of();
         }
-        return findPending().stream()
-                .map(one -> "the old CAs are still trusted since the rotation of " + one.since())
-                .map(
-                        text ->
-                                Problem.warning(
-                                        "ca-rotation-unfinished",
-                                        text,
-                                        "trireme certificates rotate-ca finish"))
+        Stream<Problem> unfinished =
+                findPending().stream()
+                        .map(
+                                one ->
+                                        "the old CAs are still trusted since the rotation of "
+                                                + one.since())
+                        .map(
+                                text ->
+                                        Problem.warning(
+                                                "ca-rotation-unfinished",
+                                                text,
+                                                "trireme certificates rotate-ca finish"));
+        return Stream.concat(findDifference(servers).filter(_ -> observed).stream(), unfinished)
                 .toList();
+    }
+
+    /** A machine that was reverted has the keys from before a rotation or its finish. */
+    static Optional<Problem> findDifference(ServerReports servers) {
+        var groups = new LinkedHashMap<String, String>();
+        var digests = servers.read("/certificates/trust", String.class);
+        digests.keySet().retainAll(servers.reachable());
+        digests.forEach(
+                (server, digest) ->
+                        groups.merge(digest, server, (first, next) -> first + ", " + next));
+        if (groups.size() < 2) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                Problem.warning(
+                        "cas-differ",
+                        "the servers have different CAs or service account keys (%s), so some may accept revoked credentials or reject valid ones, until a new rotation has been finished"
+                                .formatted(String.join(" against ", groups.values())),
+                        "trireme certificates rotate-ca --force"));
     }
 
     /** Serves the report, and keeps servers from joining with the keys of half a rotation. */

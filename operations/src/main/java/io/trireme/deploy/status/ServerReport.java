@@ -74,8 +74,17 @@ record ServerReport(String name, int version, Raft raft, Optional<Details> detai
 
     /**
      * @param renewable whether it has the CA keys to renew them
+     * @param trust a digest of its API's CAs and its service account key; empty from an older
+     *     server
      */
-    record Certificates(Optional<Instant> expire, boolean renewable) {}
+    record Certificates(
+            Optional<Instant> expire,
+            boolean renewable,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> trust) {
+        Certificates(Optional<Instant> expire, boolean renewable) {
+            this(expire, renewable, Optional.empty());
+        }
+    }
 
     /**
      * @param failing whether the last attempt failed
