@@ -71,7 +71,10 @@ public record OperationStatus(
         return Optional.of(
                 progress.current().failures() > 0
                         ? Problem.error(
-                                "operation-stuck", describe() + "; fix the cause first", resume)
+                                "operation-stuck",
+                                describe()
+                                        + "; `trireme operation abort --force` gives it up; otherwise fix the cause first",
+                                resume)
                         : Problem.warning("operation-paused", describe(), resume));
     }
 }

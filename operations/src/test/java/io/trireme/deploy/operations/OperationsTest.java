@@ -317,4 +317,21 @@ final class OperationsTest {
     private Progress progress() {
         return operations.find().orElseThrow().progress();
     }
+
+    @Test
+    void stuckOperationNamesTheWayOut() throws Exception {
+        submit("a");
+        finish(6);
+        for (int i = 0; i < 3; i++) {
+            report(claim(), Result.FAILED);
+        }
+
+        assertTrue(
+                operations
+                        .findStatus()
+                        .flatMap(OperationStatus::findProblem)
+                        .orElseThrow()
+                        .text()
+                        .contains("abort --force"));
+    }
 }
