@@ -24,7 +24,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** {@code trireme upgrade apply} and its abort. Both builds run the same code. */
@@ -111,11 +110,9 @@ public record BuildChanges(World world, Rolling rolling) implements Feature {
     }
 
     @Override
-    public void repair() throws IOException {
-        if (Set.copyOf(rolling.read(BuildChanges::running).values()).size() > 1
-                && rolling.reports("mixed-builds")) {
-            rolling.remedy("upgrade apply", this::upgrade);
-        }
+    public void repair() {
+        rolling.remedy("mixed-builds", this::upgrade);
+        rolling.remedy("build-not-running", this::upgrade);
     }
 
     @Override

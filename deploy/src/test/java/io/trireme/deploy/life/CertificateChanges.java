@@ -80,6 +80,16 @@ final class CertificateChanges implements Feature {
         rolling.operate(RotationPlans.KIND, Map.of(RotationPlans.FINISH, "true"));
     }
 
+    @Override
+    public void repair() {
+        rolling.remedy(
+                "cas-differ",
+                () -> {
+                    rolling.operate(RotationPlans.KIND, Map.of(RotationPlans.FORCE, "true"));
+                    finish();
+                });
+    }
+
     private void renew(StepContext context) {
         Machine machine = world.machine(context.targets().getFirst());
         world.administrator()

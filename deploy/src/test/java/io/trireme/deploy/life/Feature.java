@@ -2,6 +2,7 @@ package io.trireme.deploy.life;
 
 import io.trireme.chaos.life.Step;
 import io.trireme.chaos.life.check.Observation.OperationResult;
+import io.trireme.chaos.life.plan.Round;
 
 import java.io.IOException;
 import java.util.List;
@@ -21,6 +22,9 @@ public interface Feature {
 
     /** Runs in each server's process, before its API opens. */
     default void start(ServerProcess server) throws IOException, InterruptedException {}
+
+    /** Runs before the steps of a round are prepared. */
+    default void begin(Round round) {}
 
     /** Does what the manual tells an administrator to do. It is repeated while a round settles. */
     default void repair() throws IOException, InterruptedException {}

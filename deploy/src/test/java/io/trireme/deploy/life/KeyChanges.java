@@ -72,6 +72,26 @@ record KeyChanges(World world, Rolling rolling) implements Feature {
         return world.administrator().client().get(SecretsRoutes.STATUS, SecretsStatus.class);
     }
 
+    @Override
+    public void repair() throws IOException {
+        rolling.remedy(
+                "recovery-keys-differ", () -> rolling.operate(RecoveryKeyRotation.KIND, Map.of()));
+        for (Machine machine : world.members()) {
+            if (rolling.wentBack()
+                    && machine.serverUnit()
+                            .findFailure()
+                            .toString()
+                            .contains("copy that file from another server")) {
+                for (Machine other : world.members()) {
+                    EncryptionKey.addAll(
+                            EncryptionKey.file(machine.pkiDir()),
+                            EncryptionKey.readAll(EncryptionKey.file(other.pkiDir())));
+                }
+                machine.serverUnit().start();
+            }
+        }
+    }
+
     private static String recoveryKey(ServerProcess server) throws IOException {
         return RecoveryKeys.findCurrent(server.machine().pkiDir()).orElseThrow().id();
     }

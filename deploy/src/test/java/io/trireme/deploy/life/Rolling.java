@@ -4,6 +4,7 @@ import io.trireme.chaos.life.Step;
 import io.trireme.chaos.life.StepContext;
 import io.trireme.chaos.life.check.Observation;
 import io.trireme.chaos.life.check.Observation.OperationResult;
+import io.trireme.chaos.life.plan.Round;
 import io.trireme.chaos.life.plan.StepType;
 import io.trireme.chaos.life.plan.StepTypes;
 import io.trireme.deploy.admin.RejectedException;
@@ -38,6 +39,9 @@ public final class Rolling implements Feature {
     private final World world;
     private final Map<ServerProcess, ServerOperations> servers = new HashMap<>();
     private Optional<Before> before = Optional.empty();
+    private boolean reverts;
+    private int losses;
+    private int resumptions;
 
     /** What a server has of the thing that an operation changes. */
     interface Reading {
@@ -48,8 +52,7 @@ public final class Rolling implements Feature {
             StepContext context,
             Reading reading,
             Map<String, String> values,
-            Optional<String> operation,
-            int losses) {}
+            Optional<String> operation) {}
 
     Rolling(World world) {
         this.world = world;
@@ -85,8 +88,7 @@ public final class Rolling implements Feature {
                                             context,
                                             reading,
                                             read(reading),
-                                            findLast().map(OperationStatus::id),
-                                            world.possibleLosses()));
+                                            findLast().map(OperationStatus::id)));
                 },
                 context -> {
                     if (!world.administrator().type(context, () -> command.run(context))) {
@@ -173,32 +175,51 @@ public final class Rolling implements Feature {
     }
 
     /**
-     * Whether the status has a problem with one of these ids, while all members are ready and no
-     * operation runs.
+     * Whether the status has a problem with this id, while all members are ready and no operation
+     * runs.
      */
-    boolean reports(String... ids) {
+    boolean reports(String id) {
         return world.readyServers().size() == world.members().size()
                 && findLast().filter(one -> one.progress().phase().active()).isEmpty()
                 && world.servers().stream()
                         .filter(ServerProcess::leads)
                         .flatMap(one -> new Status(world, one).problems().stream())
                         .map(Problem::id)
-                        .anyMatch(List.of(ids)::contains);
+                        .anyMatch(id::equals);
     }
 
     /**
-     * Runs the command that the status recommends. The round's own operation is then no longer the
-     * last.
+     * Whether a machine or the store has gone back in time. Nothing else excuses servers that
+     * differ.
      */
-    void remedy(String name, Work command) {
-        before = Optional.empty();
-        world.administrator().run(name, command);
+    boolean wentBack() {
+        return reverts || losses != world.possibleLosses();
+    }
+
+    @Override
+    public void begin(Round round) {
+        reverts = round.find(StepTypes.REVERT).isPresent();
+        losses = world.possibleLosses();
+        resumptions = 0;
+    }
+
+    /** Runs the command that the status recommends for a problem, if the round excuses it. */
+    void remedy(String problem, Work command) {
+        if (wentBack() && reports(problem)) {
+            before = Optional.empty();
+            world.administrator().run("for " + problem, command);
+        }
     }
 
     @Override
     public void repair() {
         if (findLast().filter(one -> one.progress().paused()).isPresent()) {
-            world.administrator().run("operation resume", () -> control(Operations.Control.RESUME));
+            var control =
+                    resumptions++ > 0 && wentBack()
+                            ? Operations.Control.ABANDON
+                            : Operations.Control.RESUME;
+            before = before.filter(_ -> control == Operations.Control.RESUME);
+            world.administrator().run("operation " + control, () -> control(control));
         }
     }
 
@@ -223,7 +244,7 @@ public final class Rolling implements Feature {
     /** A finished operation has changed every server, and any other has changed none. */
     @Override
     public void observe() throws IOException {
-        Optional<Before> known = before.filter(one -> one.losses() == world.possibleLosses());
+        Optional<Before> known = before.filter(_ -> losses == world.possibleLosses());
         before = Optional.empty();
         if (known.isEmpty()) {
             return;

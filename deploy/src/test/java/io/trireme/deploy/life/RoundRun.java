@@ -56,7 +56,7 @@ final class RoundRun {
      */
     List<Activity> run(BiConsumer<SimulatedProcess, String> whileRunning)
             throws IOException, InterruptedException {
-        world.feature(Workload.class).begin();
+        world.features().forEach(feature -> feature.begin(round));
         for (Context context : contexts) {
             context.step.prepare(context);
         }

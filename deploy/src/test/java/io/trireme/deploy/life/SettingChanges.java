@@ -69,16 +69,7 @@ final class SettingChanges implements Feature {
     /** A server that has missed a change does not restart by itself. */
     @Override
     public void repair() {
-        if (world.servers().stream()
-                        .anyMatch(
-                                one ->
-                                        one.settings()
-                                                .report()
-                                                .problem()
-                                                .contains("needs a restart"))
-                && rolling.reports("settings-not-applied")) {
-            rolling.remedy("restart", () -> rolling.operate(RestartKind.NAME, Map.of()));
-        }
+        rolling.remedy("settings-not-applied", () -> rolling.operate(RestartKind.NAME, Map.of()));
     }
 
     @Override

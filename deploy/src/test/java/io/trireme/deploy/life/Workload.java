@@ -2,6 +2,7 @@ package io.trireme.deploy.life;
 
 import io.trireme.apiserver.registry.cache.StorePages;
 import io.trireme.chaos.life.check.Observation;
+import io.trireme.chaos.life.plan.Round;
 import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.life.runtime.Scheduler;
 import io.trireme.deploy.life.runtime.SimulatedProcess;
@@ -37,7 +38,8 @@ public final class Workload implements Feature {
     }
 
     /** Writes ever more slowly, so that a long wait adds little data. */
-    void begin() {
+    @Override
+    public void begin(Round round) {
         int own = ++period;
         SimulatedProcess.current()
                 .spawn(
