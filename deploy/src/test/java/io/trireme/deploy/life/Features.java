@@ -23,6 +23,8 @@ final class Features {
                 new Workload(world),
                 new ProcessFaults(world),
                 new StoreFaults(world),
+                // Before the manual, which would restart a server that lacks a key.
+                new KeyChanges(world, rolling),
                 new Manual(world),
                 new MembershipSteps(world),
                 new Disasters(world),
@@ -34,7 +36,6 @@ final class Features {
                 new SettingChanges(world, rolling),
                 new BuildChanges(world, rolling),
                 new CertificateChanges(world, rolling),
-                new KeyChanges(world, rolling),
                 new AddonChanges(world),
                 new Undeletes(world));
     }
