@@ -55,6 +55,9 @@ final class LifeSearchTest {
                 "%d lives, %d rounds, %d of %d pairs%n",
                 seed - first, rounds, met.met().size(), Pair.among(types).size());
         assertEquals(List.of(), failures, "the seeds that failed");
+        if (Boolean.getBoolean("life.pairs")) {
+            assertEquals(List.of(), met.missing(types), "the pairs that have not met");
+        }
     }
 
     /** Every other life begins with an upgrade, and most have three servers. */

@@ -1,14 +1,18 @@
 package io.trireme.deploy.life;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.trireme.chaos.life.plan.Pair;
 import io.trireme.chaos.life.plan.PairMatrix;
 import io.trireme.chaos.life.plan.Plan;
 import io.trireme.chaos.life.plan.PlanText;
 import io.trireme.chaos.life.plan.Planner;
+import io.trireme.chaos.life.plan.StepType;
+import io.trireme.chaos.life.plan.StepTypes;
 import io.trireme.deploy.life.runtime.Simulated;
 
 import org.junit.jupiter.api.Test;
@@ -17,14 +21,59 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Lives in memory with fixed seeds. {@link LifeSearchTest} has the long runs. */
 @ExtendWith(Simulated.class)
 final class LifeSimulationTest {
+    /** The simulated machines have no agents. */
+    @Test
+    void onlyThePairsWithAPausedAgentAreImpossible() {
+        List<StepType> types = Life.stepTypes();
+        long operations = types.stream().filter(StepType::isOperation).count();
+
+        assertEquals(
+                List.of(StepTypes.PAUSE_AGENT),
+                StepTypes.ALL.stream().filter(type -> !types.contains(type)).toList());
+        assertEquals(operations * (types.size() - operations), Pair.among(types).size());
+    }
+
+    /** On one server where possible, because that costs a fifth. */
+    @Test
+    void everyStepMeetsAnother() throws IOException {
+        var left = new ArrayList<>(Life.stepTypes());
+        for (long seed = 1; !left.isEmpty(); seed++) {
+            assertTrue(seed < 100, () -> "these steps never met another: " + left);
+            int servers =
+                    left.stream()
+                            .filter(StepType::isOperation)
+                            .mapToInt(StepType::serversMin)
+                            .min()
+                            .orElse(3);
+            var types =
+                    new ArrayList<>(
+                            left.stream().filter(type -> type.serversMin() <= servers).toList());
+            for (StepType partner : List.of(StepTypes.RESTART, StepTypes.KILL)) {
+                if (types.stream().noneMatch(type -> type.isOperation() == partner.isOperation())) {
+                    types.add(partner);
+                }
+            }
+            for (Pair pair :
+                    passing(Life.of(Planner.plan(seed, servers, types, new PairMatrix(), 1)))
+                            .pairs()
+                            .met()) {
+                left.removeIf(
+                        type ->
+                                List.of(pair.operation(), pair.disturbance())
+                                        .contains(type.name()));
+            }
+        }
+    }
+
     @Test
     void sameSeedGivesTheSameTrace() throws IOException {
-        Plan plan = Planner.plan(1, 3, Life.stepTypes(), new PairMatrix(), 3);
+        Plan plan = Planner.plan(1, 3, Life.stepTypes(), new PairMatrix(), 2);
         Life first = passing(Life.of(plan));
 
         assertIterableEquals(first.trace(), Life.of(plan).trace());
