@@ -229,10 +229,18 @@ public final class HealthModel {
                 .orElse(0);
     }
 
+    /**
+     * Followers that blamed themselves for a leader that no quorum reaches could never replace it.
+     */
     private boolean hasGoodNetwork(String member) {
         return findReport(member)
-                .map(report -> report.delays().getOrDefault(Signal.ROUND_TRIP, 0L))
-                .filter(millis -> millis < Signal.ROUND_TRIP.limitMillis)
+                .filter(
+                        report ->
+                                Stream.of(Signal.ROUND_TRIP, Signal.QUORUM_SILENCE)
+                                        .allMatch(
+                                                signal ->
+                                                        report.delays().getOrDefault(signal, 0L)
+                                                                < signal.limitMillis))
                 .isPresent();
     }
 

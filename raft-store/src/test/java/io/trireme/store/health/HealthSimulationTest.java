@@ -319,4 +319,21 @@ final class HealthSimulationTest {
             }
         }
     }
+
+    @Test
+    void leaderIsReplacedWhenItsFollowersLoseItOneAfterAnother() {
+        forSeeds(
+                group -> {
+                    Member sick = group.leader;
+                    List<Member> followers = group.others(sick);
+                    List<Member> first = followers.subList(0, followers.size() / 2);
+                    group.blocked = (from, to) -> to.equals(sick) && first.contains(from);
+                    group.run(20_000);
+                    assertEquals(sick, group.leader);
+
+                    group.blocked = (_, to) -> to.equals(sick);
+
+                    assertTrue(group.within(10_000, () -> !group.leader.equals(sick)));
+                });
+    }
 }
