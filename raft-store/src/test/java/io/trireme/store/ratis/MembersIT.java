@@ -31,6 +31,7 @@ import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.files.StoredPeers;
+import io.trireme.store.ratis.membership.MemberAddresses;
 import io.trireme.store.ratis.transport.Calls;
 import io.trireme.store.ratis.transport.MemberVersion;
 import io.trireme.store.ratis.transport.PeerClient;
@@ -433,5 +434,31 @@ class MembersIT {
         group.close(group.awaitLeader());
         group.awaitLeader();
         put(moved, 60, 70);
+    }
+
+    @Test
+    void leaderThatHasMovedAlreadyRecordsItsAddress() throws IOException, InterruptedException {
+        String id = group.awaitLeader();
+        group.close(group.follower());
+        String other = group.follower();
+        put(leader(), 50, 60);
+        var members = leader().members().all();
+        group.close(other);
+        group.close(id);
+        group.moveTo(id, TestGroup.freePorts(1).getFirst());
+        // Only the moved member can ask for a vote, so it becomes the leader.
+        group.open(id);
+        RatisStore follower = group.open(other);
+        assertEquals(id, group.awaitLeader());
+
+        try (var addresses = new MemberAddresses(group.config(id), members)) {
+            assertChanged(
+                    addresses.update(
+                            group.address(id), Optional.empty(), false, Duration.ofSeconds(30)));
+        }
+
+        await().atMost(Duration.ofSeconds(60))
+                .ignoreException(StoreException.class)
+                .until(() -> count(follower, Consistency.LINEARIZABLE) == 60);
     }
 }

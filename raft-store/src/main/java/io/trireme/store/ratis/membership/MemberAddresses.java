@@ -120,20 +120,27 @@ public final class MemberAddresses implements AutoCloseable {
     /** Whether the member responds although no process runs on this data directory. */
     private boolean runsElsewhere() {
         try {
-            if (!addresses.containsKey(self)
-                    || !describe(self)
-                            .getRoleInfoProto()
-                            .getSelf()
-                            .getId()
-                            .toStringUtf8()
-                            .equals(self)) {
+            if (!addresses.containsKey(self) || !respondsAt(addresses.get(self))) {
                 return false;
             }
             DataFolder folder = DataFolder.existing(dataFolder);
             LogLock.take(folder, folder.raft().resolve(group.getUuid().toString())).close();
             return true;
         } catch (IOException | DataFolderException _) {
-            // The member is down, or holds the lock.
+            // The member holds the lock.
+            return false;
+        }
+    }
+
+    private boolean respondsAt(String address) {
+        try {
+            return describe(self, address)
+                    .getRoleInfoProto()
+                    .getSelf()
+                    .getId()
+                    .toStringUtf8()
+                    .equals(self);
+        } catch (IOException _) {
             return false;
         }
     }
@@ -142,7 +149,10 @@ public final class MemberAddresses implements AutoCloseable {
     private Optional<MembershipOutcome> attempt(
             String id, String address, Optional<String> clientUrl, boolean dryRun)
             throws IOException {
-        GroupInfoReply reply = describe(id);
+        // A member that has moved already can win an election, although no follower reaches it.
+        boolean moved = id.equals(self) && respondsAt(address);
+        String target = moved ? address : addresses.get(id);
+        GroupInfoReply reply = describe(id, target);
         if (reply.getConf().isEmpty()) {
             return Optional.empty();
         }
@@ -152,9 +162,19 @@ public final class MemberAddresses implements AutoCloseable {
         if (!reply.getRoleInfoProto().hasLeaderInfo() || conf.getOldPeersCount() > 0) {
             return Optional.empty();
         }
-        var view = new GroupView(id, members, silent(members), Map.of());
+        var update = new MemberChange.Update(self, address);
+        // The others need no quorum of their own for a move that has already happened.
+        List<Member> actual =
+                members.stream()
+                        .map(
+                                member ->
+                                        moved && member.id().equals(self)
+                                                ? update.moved(member)
+                                                : member)
+                        .toList();
+        var view = new GroupView(id, actual, silent(members), Map.of());
         List<Member> next;
-        switch (new MemberChange.Update(self, address).plan(view)) {
+        switch (update.plan(view)) {
             case MemberChange.Denied(var why) -> {
                 return Optional.of(why);
             }
@@ -162,12 +182,12 @@ public final class MemberAddresses implements AutoCloseable {
                     next = planned.stream().map(member -> withUrl(member, clientUrl)).toList();
         }
         if (!dryRun && !Set.copyOf(next).equals(Set.copyOf(members))) {
-            if (id.equals(self)) {
+            if (id.equals(self) && !moved) {
                 transferLeadership(view);
                 return Optional.empty();
             }
             send(
-                    id,
+                    target,
                     Calls.CHANGE_MEMBERS,
                     new SetConfigurationRequest(
                             client,
@@ -198,7 +218,7 @@ public final class MemberAddresses implements AutoCloseable {
                                         new IOException(
                                                 "no other voting member can take over leadership"));
         send(
-                self,
+                addresses.get(self),
                 Calls.TRANSFER_LEADERSHIP,
                 new TransferLeadershipRequest(
                         client,
@@ -235,14 +255,19 @@ public final class MemberAddresses implements AutoCloseable {
     }
 
     private GroupInfoReply describe(String id) throws IOException {
+        return describe(id, addresses.get(id));
+    }
+
+    private GroupInfoReply describe(String id, String address) throws IOException {
         var request =
                 new GroupInfoRequest(
                         client, RaftPeerId.valueOf(id), group, CallId.getAndIncrement());
-        return peers.call(addresses.get(id), Calls.DESCRIBE_GROUP, request, CALL_LIMIT);
+        return peers.call(address, Calls.DESCRIBE_GROUP, request, CALL_LIMIT);
     }
 
-    private <Q> void send(String id, Call<Q, RaftClientReply> call, Q request) throws IOException {
-        RaftClientReply reply = peers.call(addresses.get(id), call, request, CALL_LIMIT);
+    private <Q> void send(String address, Call<Q, RaftClientReply> call, Q request)
+            throws IOException {
+        RaftClientReply reply = peers.call(address, call, request, CALL_LIMIT);
         if (!reply.isSuccess()) {
             throw reply.getException() == null
                     ? new IOException("the leader rejected the request")

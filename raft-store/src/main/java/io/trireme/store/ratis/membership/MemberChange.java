@@ -143,7 +143,7 @@ sealed interface MemberChange {
         }
 
         /** A client URL on the same host as the peer address moves with it. */
-        private Member moved(Member member) {
+        Member moved(Member member) {
             String old = origin(member.address());
             Optional<String> url = member.clientUrl().map(one -> one.replace(old, origin(address)));
             return new Member(id, address, url, member.learner());
