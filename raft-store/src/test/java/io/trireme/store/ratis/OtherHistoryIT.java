@@ -191,7 +191,10 @@ class OtherHistoryIT {
             put("production", 1);
         }
         group.close(returning);
-
+        // A power cut can take both, and the log alone is enough to vote.
+        DataFolder crashed = DataFolder.existing(group.dataFolder(returning));
+        DataFolder.deleteTree(crashed.state());
+        Files.delete(crashed.appliedMark());
         try (var recovered = recoverThird("recovered", group.config(third).peers().get(third))) {
             assertDoesNotStart(group.config(returning), REPLACED);
             assertStops(group.store(running), REPLACED);

@@ -6,6 +6,8 @@ import io.trireme.deploy.life.Machine;
 import io.trireme.deploy.life.ServerProcess;
 import io.trireme.deploy.life.World;
 import io.trireme.store.Members;
+import io.trireme.store.ratis.files.DataFolder;
+import io.trireme.store.ratis.files.RepairRecord;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -59,6 +61,17 @@ public final class Manual implements Feature {
         return world.readyServers().stream()
                 .filter(ServerProcess::leads)
                 .max(Comparator.comparing(one -> one.store().status().revision()));
+    }
+
+    @Override
+    public void start(ServerProcess server) {
+        if (allowed == Remedy.NONE
+                && RepairRecord.find(DataFolder.existing(server.config().dataDir()))
+                        .filter(RepairRecord::precedesStart)
+                        .isPresent()) {
+            world.observe(
+                    new Observation.Unrecovered(server.name() + " has set intact data aside"));
+        }
     }
 
     @Override

@@ -5,6 +5,8 @@ import io.trireme.store.Members.Member;
 import io.trireme.store.StoreException;
 import io.trireme.store.StoreHistory;
 import io.trireme.store.ratis.config.StoreConfig;
+import io.trireme.store.ratis.files.DataFolder;
+import io.trireme.store.ratis.files.Enrollment;
 import io.trireme.store.ratis.transport.Calls;
 import io.trireme.store.ratis.transport.HistoryMessage;
 import io.trireme.store.ratis.transport.PeerClient;
@@ -129,7 +131,7 @@ final class HistoryExchange {
                         .filter(member -> !member.address().equals(address))
                         .<Callable<Optional<Finding>>>map(member -> () -> find(client, member))
                         .toList();
-        if (calls.isEmpty() || own.current().entries() == 0) {
+        if (calls.isEmpty() || isNew()) {
             return List.of();
         }
         try (var threads =
@@ -140,6 +142,12 @@ final class HistoryExchange {
                     .flatMap(Optional::stream)
                     .toList();
         }
+    }
+
+    /** A crash can leave a member with a log but with empty rows, and it could still vote. */
+    private boolean isNew() {
+        return own.current().entries() == 0
+                && !Enrollment.wasAccepted(DataFolder.existing(config.dataFolder()));
     }
 
     private Optional<Finding> find(PeerClient client, Member member) {
