@@ -20,9 +20,11 @@ import io.trireme.store.ratis.rpc.RaftSettings;
 import io.trireme.store.ratis.transport.PeerProtocol;
 
 import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftPeer;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -58,7 +60,7 @@ record MemberStart(
         // The files of a member that runs would look damaged.
         try (var _ = hasLog ? LogLock.take(folder, log) : null) {
             StartFailure.requireFree(config);
-            RaftGroup group = RaftSettings.group(config, StoredPeers.read(log));
+            RaftGroup group = RaftSettings.group(config, storedMembers(config, folder));
             var enrollment = Enrollment.of(folder, config.joins(), hasLog);
             var start = new MemberStart(config, folder, enrollment, group, log, hasLog);
             start.requireWhole();
@@ -69,6 +71,23 @@ record MemberStart(
         } catch (IOException e) {
             throw StartFailure.explain(config, folder, e);
         }
+    }
+
+    /**
+     * Ratis stores each old configuration again as it replays the log. A crash can so leave one
+     * from before this member joined, and then the log decides.
+     */
+    private static Optional<List<RaftPeer>> storedMembers(StoreConfig config, DataFolder folder)
+            throws IOException {
+        Path log = logOf(config, folder);
+        Optional<List<RaftPeer>> stored = StoredPeers.read(log);
+        boolean omitted =
+                stored.isPresent()
+                        && stored.get().stream()
+                                .noneMatch(peer -> peer.getId().toString().equals(config.self()));
+        return omitted && Enrollment.wasAccepted(folder)
+                ? StoredPeers.findLastLogged(log).or(() -> stored)
+                : stored;
     }
 
     static Path logOf(StoreConfig config, DataFolder folder) {

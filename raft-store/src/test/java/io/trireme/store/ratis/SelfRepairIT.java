@@ -16,7 +16,9 @@ import io.trireme.store.Members;
 import io.trireme.store.MembershipOutcome;
 import io.trireme.store.RangeOutcome;
 import io.trireme.store.RangeRequest;
+import io.trireme.store.Revision;
 import io.trireme.store.Store;
+import io.trireme.store.StoreException;
 import io.trireme.store.Transaction;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreLimits;
@@ -464,5 +466,32 @@ class SelfRepairIT {
 
     private static void until(Callable<Boolean> condition) {
         await().atMost(LIMIT).pollInterval(Duration.ofMillis(50)).until(condition);
+    }
+
+    @Test
+    void crashWhileReplayingTheMembersFromBeforeItsJoinNeedsNoRepair() throws IOException {
+        start();
+        byte[] before = Files.readAllBytes(raftFile(group.awaitLeader(), "raft-meta.conf"));
+        String joined = group.newcomer();
+        group.openWaiting(joined);
+        var _ =
+                group.store(group.awaitLeader())
+                        .members()
+                        .add(
+                                new Members.Candidate(
+                                        Optional.of(joined), group.address(joined), false));
+        group.takenIn(joined);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> Enrollment.wasAccepted(DataFolder.existing(group.dataFolder(joined))));
+        Revision revision = group.store(joined).currentRevision();
+        group.close(joined);
+        Files.write(raftFile(joined, "raft-meta.conf"), before);
+
+        RatisStore restarted = group.open(joined);
+
+        assertEquals(Optional.empty(), restarted.lastRepair());
+        await().atMost(Duration.ofMinutes(1))
+                .ignoreException(StoreException.Unavailable.class)
+                .until(() -> restarted.currentRevision().equals(revision));
     }
 }
