@@ -10,6 +10,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The check that the store descends from what an archive holds. Each result is the reason why it
@@ -17,7 +18,7 @@ import java.util.Optional;
  */
 record Continuity(Timeline timeline, LocalArchive files, Sealer sealer) {
 
-    private static final String ROLLED_BACK =
+    static final String ROLLED_BACK =
             "the store is older than its archive, as on a machine that was reverted or cloned";
 
     /** The link for a file with any of the changes that this server has seen. */
@@ -82,6 +83,20 @@ record Continuity(Timeline timeline, LocalArchive files, Sealer sealer) {
         }
         return Optional.of(
                 "the archive's last file is damaged, or sealed with a recovery key that this server lacks");
+    }
+
+    /**
+     * Whether an archive ends with a history of this cluster that the store has left. An empty
+     * store has left none.
+     */
+    boolean hasLeft(ArchiveSource source, Catalog catalog) throws IOException {
+        Optional<ArchiveFile> end = catalog.findEnd();
+        return end.isPresent()
+                && timeline.store().history().current().entries() > 0
+                && Link.find(source, end.get(), sealer.knownKeys())
+                        .map(link -> compare(link.position()))
+                        .filter(Set.of(Relation.ROLLED_BACK, Relation.FORKED)::contains)
+                        .isPresent();
     }
 
     /** A full backup that starts a chain has no segment that vouches for it. */

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -36,6 +37,7 @@ import java.util.UUID;
 record UploaderClaim(String clusterId, String directory, Optional<Origin> origin, Revision token) {
     private static final Logger log = LoggerFactory.getLogger(UploaderClaim.class);
 
+    private static final String DIRECTORY = "trireme-[\\w-]+";
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT)
                     .withZone(ZoneOffset.UTC);
@@ -67,6 +69,11 @@ record UploaderClaim(String clusterId, String directory, Optional<Origin> origin
                 predecessors.put(old.directory, catalog.lastRevision());
             }
         }
+        Map<String, Long> forgotten = forgottenArchives(url, continuity);
+        forgotten.forEach(predecessors::putIfAbsent);
+        if (fork.isEmpty() && !forgotten.isEmpty()) {
+            fork = Optional.of(Continuity.ROLLED_BACK);
+        }
         var origin =
                 new Origin(
                         now,
@@ -83,6 +90,33 @@ record UploaderClaim(String clusterId, String directory, Optional<Origin> origin
                         Optional.of(origin),
                         entry.map(KeyValue::modified).orElse(Revision.ZERO))
                 .write(key, server);
+    }
+
+    /**
+     * A revert also takes back the claims since its snapshot, so only the bucket knows their
+     * directories. Returns the last revision of each.
+     */
+    private static Map<String, Long> forgottenArchives(ArchiveUrl url, Continuity continuity)
+            throws IOException {
+        var found = new TreeMap<String, Long>();
+        try (var parent = Storage.open(url)) {
+            for (String name :
+                    parent.directories().stream().filter(one -> one.matches(DIRECTORY)).toList()) {
+                try (var source = ArchiveSource.offSite(url.resolve(name))) {
+                    Catalog catalog = source.newestChain();
+                    if (continuity.hasLeft(source, catalog)) {
+                        found.put(name, catalog.lastRevision());
+                    }
+                } catch (IOException e) {
+                    // Another cluster's files must not stop the uploads.
+                    log.atWarn()
+                            .addKeyValue("directory", name)
+                            .addKeyValue("reason", e)
+                            .log("cannot compare an earlier off-site archive");
+                }
+            }
+        }
+        return found;
     }
 
     /** Replaces the claim that has this one's token. */
@@ -107,7 +141,7 @@ record UploaderClaim(String clusterId, String directory, Optional<Origin> origin
                                     value.path("directory").asString(""),
                                     Origin.parse(value.path("origin").toString().getBytes(UTF_8)),
                                     entry.modified()))
-                    .filter(claim -> claim.directory.matches("trireme-[\\w-]+"));
+                    .filter(claim -> claim.directory.matches(DIRECTORY));
         } catch (JacksonException _) {
             return Optional.empty();
         }

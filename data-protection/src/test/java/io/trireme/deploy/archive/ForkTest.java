@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.trireme.store.AnswerSpace;
+import io.trireme.store.Bytes;
 import io.trireme.store.Store;
 import io.trireme.store.Transaction;
 import io.trireme.store.TransactionOutcome;
@@ -238,6 +239,21 @@ final class ForkTest {
                 assertEquals(
                         time.getKey(),
                         site.restore(new RestoreTarget.AtTime(time.getValue()), returned.key()));
+            }
+        }
+    }
+
+    @Test
+    void revertToBeforeTheFirstUploadIsReportedEachTime() throws IOException, InterruptedException {
+        store.commit(Transaction.put(Bytes.utf8("/k"), Bytes.utf8("common")));
+        for (String life : List.of("first", "second", "third")) {
+            try (var server = site.server(life, store.snapshot()).start()) {
+                TestSite.upload(server, life);
+
+                assertEquals(life, site.restore(TestSite.LATEST, server.key()));
+                assertEquals(
+                        !life.equals("first"),
+                        server.warnings().contains("the off-site archive is a new one"));
             }
         }
     }
