@@ -116,7 +116,8 @@ public record Survivors(
     }
 
     /**
-     * @throws RejectedException if a member with a more recent log responds
+     * @throws RejectedException if a member with a more recent log responds, or the own log is
+     *     empty
      */
     public void requireNoneAheadOf(LogEnd own) {
         var best =
@@ -128,6 +129,11 @@ public record Survivors(
                     "%s has newer data: its log ends with %s, and this server's with %s"
                             .formatted(best.get().getKey(), best.get().getValue(), own),
                     "Run `trireme recover` on " + best.get().getKey());
+        }
+        if (own.index() < 0) {
+            throw rejection(
+                    self + " has not received any of the cluster's data",
+                    "Run `trireme recover` on another server, or restore a backup");
         }
     }
 

@@ -11,6 +11,7 @@ import io.trireme.store.ratis.membership.LogEnd;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -74,5 +75,18 @@ final class SurvivorsTest {
                 () ->
                         of("abcde", Map.of("b", new LogEnd(3, 200), "c", OWN), Optional.empty())
                                 .requireNoneAheadOf(OWN));
+    }
+
+    @Test
+    void serverThatHasReceivedNothingIsRejectedEvenAlone() {
+        var alone =
+                new Survivors(
+                        "joining", List.of(), new TreeMap<>(), Optional.empty(), Optional.empty());
+
+        var rejection =
+                assertThrows(
+                        RejectedException.class, () -> alone.requireNoneAheadOf(new LogEnd(0, -1)));
+
+        assertTrue(rejection.getMessage().contains("has not received any"), rejection.getMessage());
     }
 }
