@@ -19,7 +19,9 @@ import io.trireme.deploy.recovery.Survivors;
 import io.trireme.deploy.store.StoreSettings;
 import io.trireme.store.Members;
 import io.trireme.store.Revision;
+import io.trireme.store.ratis.SurvivingMember;
 import io.trireme.store.ratis.files.DataFolder;
+import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.Enrollment;
 import io.trireme.store.ratis.membership.LogEnd;
 import io.trireme.store.ratis.membership.MemberAddresses;
@@ -30,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -143,12 +146,18 @@ public final class Disasters implements Feature {
         awaitReady(machine);
     }
 
-    /** Recovers on any server that has its data, and otherwise restores. */
+    /** Recovers on the server with the newest usable log, and otherwise restores. */
     void rescue() throws IOException {
         world.members().forEach(Machine::stopServer);
-        for (Machine machine : world.members()) {
+        for (Machine machine :
+                world.members().stream()
+                        .sorted(Comparator.comparing(Disasters::logEnd).reversed())
+                        .toList()) {
             if (world.administrator().run("recover " + machine, machine, () -> recover(machine))
                     && machine.findServer().isPresent()) {
+                for (Machine other : others(machine)) {
+                    commands.wipe(other);
+                }
                 return;
             }
             commands.wipe(machine);
@@ -185,5 +194,14 @@ public final class Disasters implements Feature {
                         .filter(one -> World.current().reaches(Machine.current(), one.machine()))
                         .map(ServerProcess::name);
         return new Survivors(config.name(), members, logs, leader, Optional.empty());
+    }
+
+    private static LogEnd logEnd(Machine machine) {
+        try {
+            var content = SurvivingMember.peek(machine.dataDir());
+            return new LogEnd(content.lastTerm(), content.lastIndex());
+        } catch (IOException | DataFolderException _) {
+            return new LogEnd(0, -1);
+        }
     }
 }
