@@ -9,6 +9,7 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.install.OldServers;
 import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.deploy.recovery.Founding;
 import io.trireme.store.Revision;
 import io.trireme.store.backup.BackupFileException;
 import io.trireme.store.backup.BackupSummary;
@@ -215,7 +216,7 @@ final class RestoreOptions {
             if (!point.isDrill()) {
                 requireNoOldQuorum(point, config);
             }
-            point.installData(config, first);
+            new Founding(config).restore(point, first);
             out.println(
                     "Restored. Do the same on the other servers"
                             + archive.map(

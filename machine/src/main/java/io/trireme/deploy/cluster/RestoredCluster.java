@@ -4,6 +4,7 @@ import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.recovery.Founding;
 import io.trireme.store.Revision;
 
 import java.io.IOException;
@@ -53,7 +54,7 @@ public final class RestoredCluster {
             for (ClusterLayout.Member server : cluster.layout().servers()) {
                 ServerConfig config = cluster.configuration(server.name());
                 point.issueCertificates(config, clock.instant());
-                point.installData(config, first);
+                new Founding(config).restore(point, first);
             }
             Files.delete(mark);
             return cluster;

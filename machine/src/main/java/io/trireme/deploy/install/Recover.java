@@ -14,6 +14,7 @@ import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.PeerMarker;
 import io.trireme.deploy.pki.AdminKubeconfig;
 import io.trireme.deploy.pki.DurableFile;
+import io.trireme.deploy.recovery.Founding;
 import io.trireme.deploy.recovery.RecoveredConfig;
 import io.trireme.deploy.recovery.StoreReplacement;
 import io.trireme.deploy.recovery.Survivors;
@@ -269,6 +270,7 @@ public final class Recover {
 
     /** The stores are exchanged last, because a later run resumes only until then. */
     private void finish(Plan plan) throws IOException, InterruptedException {
+        new Founding(plan.store().recovered()).record();
         Files.deleteIfExists(PeerMarker.file(old));
         if (options.address().isPresent()) {
             // The only voter needs no leader to change its address.

@@ -8,6 +8,7 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.config.ShellText;
 import io.trireme.deploy.pki.PrivateFolder;
+import io.trireme.deploy.recovery.Founding;
 import io.trireme.store.Revision;
 import io.trireme.store.backup.BackupSummary;
 
@@ -110,9 +111,12 @@ public final class Restore {
         point.installSecrets(config.pkiDir());
         point.requireKeys(config.encryption());
         PrivateFolder.make(config.dataDir().getParent());
-        point.installData(
-                config,
-                new Revision(point.summary().revision().value() + RestoredCluster.REVISION_BUMP));
+        new Founding(config)
+                .restore(
+                        point,
+                        new Revision(
+                                point.summary().revision().value()
+                                        + RestoredCluster.REVISION_BUMP));
     }
 
     /** A drill stops no server, and must not contact production. */

@@ -4,10 +4,12 @@ import com.codahale.metrics.MetricRegistry;
 
 import io.trireme.api.io.Durable;
 import io.trireme.deploy.backup.BackupDirectory;
+import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.PeerMarker;
 import io.trireme.deploy.store.StoreSettings;
+import io.trireme.store.Revision;
 import io.trireme.store.ratis.RatisStore;
 import io.trireme.store.ratis.files.StoreMissingException;
 
@@ -45,7 +47,13 @@ public record Founding(ServerConfig config) {
                 || hasBackups();
     }
 
-    /** Records the cluster once this server has been part of a quorum. */
+    /** Creates the server's store from a restore point. The cluster exists from then on. */
+    public void restore(RestorePoint point, Revision first) throws IOException {
+        point.installData(config, first);
+        record();
+    }
+
+    /** Records the cluster once this server has been part of a quorum, or was given its data. */
     public void record() {
         try {
             if (Files.notExists(file()) || !isRecorded()) {

@@ -7,8 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.codahale.metrics.MetricRegistry;
 
 import io.trireme.deploy.backup.BackupDirectory;
+import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.pki.RecoveryKeys;
+import io.trireme.store.Revision;
+import io.trireme.store.memory.InMemoryStore;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,6 +81,19 @@ final class FoundingTest {
     @Test
     void damagedRecordIsNoErrorAndStillCounts() throws IOException {
         Files.write(root.resolve("s-founded"), new byte[] {(byte) 0xff});
+
+        assertTrue(founding().hasHappened());
+    }
+
+    @Test
+    void restoredClusterExistsBeforeItsFirstStart() throws IOException {
+        Path file = root.resolve("backup");
+        try (var store = new InMemoryStore();
+                var backup = store.backup()) {
+            Files.copy(backup.content(), file);
+        }
+
+        founding().restore(RestorePoint.read(file, RecoveryKeys.NONE), new Revision(100));
 
         assertTrue(founding().hasHappened());
     }

@@ -15,6 +15,7 @@ import io.trireme.deploy.life.ServerProcess;
 import io.trireme.deploy.life.SimpleStep;
 import io.trireme.deploy.life.World;
 import io.trireme.deploy.life.runtime.Replaces;
+import io.trireme.deploy.recovery.Founding;
 import io.trireme.deploy.recovery.Survivors;
 import io.trireme.deploy.store.StoreSettings;
 import io.trireme.store.Members;
@@ -136,10 +137,12 @@ public final class Disasters implements Feature {
             report("restore", "the backup is of " + point.summary().origin().createdAt());
             point.requireKeys(config.encryption());
             point.issueCertificates(config, Instant.now());
-            point.installData(
-                    config,
-                    new Revision(
-                            point.summary().revision().value() + RestoredCluster.REVISION_BUMP));
+            new Founding(config)
+                    .restore(
+                            point,
+                            new Revision(
+                                    point.summary().revision().value()
+                                            + RestoredCluster.REVISION_BUMP));
             Files.move(pending, machine.files().serverConfig());
         }
         machine.serverUnit().start();
