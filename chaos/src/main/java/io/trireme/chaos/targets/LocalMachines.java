@@ -48,6 +48,9 @@ public final class LocalMachines {
     private final FutureTask<Void> supervisor = new FutureTask<>(this::supervise);
     private volatile boolean closed;
 
+    /** The layout keeps the first id, after which the cgroups are named. */
+    private volatile Optional<String> laterClusterId = Optional.empty();
+
     private LocalMachines(
             Launcher launcher, ScratchCluster scratch, Optional<PowerCutDisk> bucket) {
         this.launcher = launcher;
@@ -148,8 +151,6 @@ public final class LocalMachines {
                     closed = true;
                     thread.join();
                     Undo _ = Undo.all(servers, LocalMachine::switchOff);
-                    // The cgroups are named after the first cluster id.
-                    writeLayout(layout);
                 });
     }
 
@@ -314,14 +315,14 @@ public final class LocalMachines {
     }
 
     public String clusterId() throws IOException {
-        return readLayout().required("clusterId").asString();
+        return laterClusterId.orElse(readLayout().required("clusterId").asString());
     }
 
-    /** Tells the commands and the relay of a server's new address or cluster id. */
+    /** Records a server's cluster id, and tells the commands and the relay of its new address. */
     public void follow(LocalMachine machine) throws IOException {
         machine.readConfiguration();
         ObjectNode layout = readLayout();
-        layout.set("clusterId", machine.configuration().required("cluster-id"));
+        laterClusterId = Optional.of(machine.configuration().required("cluster-id").asString());
         var entry = (ObjectNode) layout.required("servers").required(servers.indexOf(machine));
         JsonNode before = entry.deepCopy();
         entry.put("raft", machine.peer().getAuthority())
