@@ -32,7 +32,7 @@ final class RoundRun {
 
     /** Operations take from milliseconds to minutes here, so a step's variant scales its offset. */
     private static final List<Integer> OFFSET_PERCENTS =
-            List.of(0, 1, 1, 5, 5, 5, 20, 20, 20, 50, 100);
+            List.of(0, 1, 1, 5, 5, 20, 20, 50, 300, 700, 100);
 
     /**
      * One fault in so many lasts this many times as long, and so outlasts the product's timeouts.
@@ -159,8 +159,11 @@ final class RoundRun {
         }
 
         private void run() throws IOException, InterruptedException {
-            Thread.sleep(
-                    planned.offset().multipliedBy(planned.choose(OFFSET_PERCENTS)).dividedBy(100));
+            int percent = planned.choose(OFFSET_PERCENTS);
+            Thread.sleep(planned.offset().multipliedBy(Math.min(percent, 100)).dividedBy(100));
+            if (percent > 100 && !isOperation()) {
+                awaitOperations(planned.offset().multipliedBy(percent / 100));
+            }
             started = true;
             log("runs " + targets);
             step.run(this);

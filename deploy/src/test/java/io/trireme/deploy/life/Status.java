@@ -33,6 +33,9 @@ public record Status(World world, ServerProcess asked) {
             if (peer.filter(ServerProcess::isReady).isEmpty()) {
                 problems.add(Problem.error("server-not-ready", member.id() + " is not ready", ""));
             }
+            if (member.learner()) {
+                problems.add(Problem.warning("learner", member.id() + " does not vote", ""));
+            }
             peer.ifPresent(
                     one -> {
                         ObjectNode report = ServerReports.JSON.createObjectNode();
