@@ -3,6 +3,7 @@ package io.trireme.store.ratis.membership;
 import io.trireme.store.Members;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.DataFolder;
+import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.RepairRecord;
 import io.trireme.store.ratis.files.StoredPeers;
 import io.trireme.store.ratis.transport.PeerProtocol;
@@ -82,7 +83,16 @@ public final class RepairSteps {
                                             .orElse(RepairRecord.Stage.REMOVING),
                                     begun.map(RepairRecord::started).orElse(now),
                                     begun.map(RepairRecord::member)
-                                            .or(() -> view.find(config.self()))
+                                            .or(
+                                                    () ->
+                                                            view.find(config.self())
+                                                                    .map(
+                                                                            own ->
+                                                                                    withOwnRole(
+                                                                                            own,
+                                                                                            storedMembers(),
+                                                                                            leader
+                                                                                                    .changes())))
                                             .orElseThrow(),
                                     leader.changes() % RepairPlan.CHANGE_STEP,
                                     others.stream().map(Members.Member::address).toList())
@@ -94,14 +104,14 @@ public final class RepairSteps {
     /** Adds this running server as a learner, and waits until it has stored that membership. */
     public Optional<String> add(RepairRecord repair)
             throws IOException, InterruptedException, Abandoned {
-        Path log = folder.raft().resolve(PeerProtocol.groupId(config).getUuid().toString());
+
         return step(
                 (leader, view) -> {
                     RepairPlan plan =
                             RepairPlan.add(view, repair.member(), isUndisturbed(repair, leader));
                     boolean copying =
                             plan instanceof RepairPlan.Reached
-                                    && StoredPeers.read(log).orElse(List.of()).stream()
+                                    && StoredPeers.read(log()).orElse(List.of()).stream()
                                             .noneMatch(
                                                     peer -> peer.getPriority() >= leader.changes());
                     return copying ? new RepairPlan.Wait("the learner is catching up") : plan;
@@ -111,6 +121,36 @@ public final class RepairSteps {
     public Optional<String> promote(RepairRecord repair)
             throws IOException, InterruptedException, Abandoned {
         return step((_, view) -> RepairPlan.promote(view, repair.member()));
+    }
+
+    /**
+     * A voter is listed as a learner if an earlier repair was cut short, and its record is gone
+     * with its directory. It is still a voter unless an operator has changed the members since.
+     */
+    static Members.Member withOwnRole(Members.Member listed, List<RaftPeer> stored, int changes) {
+        boolean voter =
+                stored.stream()
+                        .filter(
+                                peer ->
+                                        (changes - peer.getPriority()) % RepairPlan.CHANGE_STEP
+                                                == 0)
+                        .map(StoredPeers::member)
+                        .anyMatch(one -> one.id().equals(listed.id()) && !one.learner());
+        return new Members.Member(
+                listed.id(), listed.address(), listed.clientUrl(), listed.learner() && !voter);
+    }
+
+    private List<RaftPeer> storedMembers() {
+        try {
+            return StoredPeers.read(log()).orElse(List.of());
+        } catch (IOException | DataFolderException _) {
+            // That may be the damage which is being repaired.
+            return List.of();
+        }
+    }
+
+    private Path log() {
+        return folder.raft().resolve(PeerProtocol.groupId(config).getUuid().toString());
     }
 
     private static boolean isUndisturbed(RepairRecord repair, RemoteGroup.Leader leader) {

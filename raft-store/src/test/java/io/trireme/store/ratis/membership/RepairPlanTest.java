@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.trireme.store.Members;
+import io.trireme.store.ratis.files.StoredPeers;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -65,5 +67,21 @@ class RepairPlanTest {
         assertEquals(
                 member("e", true),
                 assertInstanceOf(RepairPlan.Change.class, plan).members().getLast());
+    }
+
+    @Test
+    void voterThatOnlyARepairHasMadeALearnerStaysAVoter() {
+        var voter = member("c", false);
+        var learner = member("c", true);
+        var stored = List.of(StoredPeers.peer(voter, 3));
+        int afterRepair = 3 + 2 * RepairPlan.CHANGE_STEP;
+
+        assertEquals(voter, RepairSteps.withOwnRole(learner, stored, afterRepair));
+        assertEquals(learner, RepairSteps.withOwnRole(learner, stored, afterRepair + 2));
+        assertEquals(
+                learner,
+                RepairSteps.withOwnRole(
+                        learner, List.of(StoredPeers.peer(learner, 3)), afterRepair));
+        assertEquals(learner, RepairSteps.withOwnRole(learner, List.of(), afterRepair));
     }
 }
