@@ -185,13 +185,13 @@ public final class ArchiveSource implements AutoCloseable {
         return catalog(Long.MAX_VALUE);
     }
 
-    /** The catalog without the segments before the newest full backup. */
+    /** The catalog without the segments before the newest full backup, if there is one. */
     Catalog newestChain() throws IOException {
         return catalog(
                 withoutSegments()
                         .findNewest(ArchiveFile.Kind.FULL)
                         .map(ArchiveFile::last)
-                        .orElse(Long.MAX_VALUE));
+                        .orElse(0L));
     }
 
     /** The catalog without the segments that end before a revision. */

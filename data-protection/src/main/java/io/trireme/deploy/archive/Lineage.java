@@ -56,20 +56,19 @@ record Lineage(ArchiveSource source, RecoveryKeys keys) {
                             || touching.stream().anyMatch(other -> other.last() > segment.after());
             if (overlaps && !bypassed.contains(segment.name())) {
                 findPrevious(segment)
-                        .ifPresent(
-                                previous ->
-                                        touching.stream()
-                                                .filter(
-                                                        other ->
-                                                                other.last() >= previous.last()
-                                                                        && !other.name()
-                                                                                .equals(
-                                                                                        previous
-                                                                                                .name()))
-                                                .forEach(other -> bypassed.add(other.name())));
+                        .ifPresent(previous -> bypassed.addAll(rivals(previous, touching)));
             }
         }
         return bypassed;
+    }
+
+    /** The names of the other segments that reach as far as the one that a writer continued. */
+    private static List<String> rivals(ArchiveFile continued, List<ArchiveFile> segments) {
+        return segments.stream()
+                .filter(other -> other.last() >= continued.last())
+                .map(ArchiveFile::name)
+                .filter(name -> !name.equals(continued.name()))
+                .toList();
     }
 
     /** Whether a chain's segments are of its full backup's history, as far as that is recorded. */
@@ -79,11 +78,10 @@ record Lineage(ArchiveSource source, RecoveryKeys keys) {
             return true;
         }
         Optional<ArchiveFile> within = link.get().findPrevious();
-        return within.isPresent()
-                ? !bypassed.contains(within.get().name())
-                : findPrevious(chain.segments().getFirst())
+        return within.filter(segment -> !bypassed.contains(segment.name())).isPresent()
+                || findPrevious(chain.segments().getFirst())
                         .map(previous -> previous.name().equals(chain.full().name()))
-                        .orElse(true);
+                        .orElse(within.isEmpty());
     }
 
     private Optional<ArchiveFile> findPrevious(ArchiveFile segment) throws IOException {

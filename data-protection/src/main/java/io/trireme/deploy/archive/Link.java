@@ -56,7 +56,7 @@ record Link(List<ArchiveFile> files, String position) {
         return (FILES + names + POSITION + position).getBytes(ISO_8859_1);
     }
 
-    /** The end of the writer's chain; empty for a full backup that starts a chain. */
+    /** The end of the writer's chain; empty for a full backup that no segment had reached. */
     Optional<ArchiveFile> findPrevious() {
         return files.stream().filter(ArchiveFile::hasData).findFirst();
     }

@@ -95,7 +95,14 @@ final class Transfer {
             sendJump(end.get(), full.get().time(), key);
         }
         long revision = full.get().last();
-        copyFull(full.get(), sendKeys(own, revision, revision, full.get().time(), key), key);
+        var builtOn = new ArrayList<ArchiveFile>();
+        // Segments may have outlived their full backup. They continue this one, but cannot name it.
+        remote.catalog()
+                .findLastSegment()
+                .filter(last -> last.last() > revision)
+                .ifPresent(builtOn::add);
+        builtOn.addAll(sendKeys(own, revision, revision, full.get().time(), key));
+        copyFull(full.get(), builtOn, key);
         return end.isPresent() ? Outcome.GAP : Outcome.MORE;
     }
 

@@ -257,4 +257,26 @@ final class ForkTest {
             }
         }
     }
+
+    /** The next uploader starts a chain with a full backup that older segments already continue. */
+    @Test
+    void fullBackupThatReplacesADeletedOneIsRestored() throws IOException, InterruptedException {
+        RestoreTarget between;
+        try (var first = site.server("a", store).start()) {
+            TestSite.upload(first, "one");
+            TestSite.upload(first, "two");
+            new TestArchive(site.root().resolve("b"), store).start().close();
+            between = TestSite.upload(first, "three");
+        }
+        for (Path full : TestArchive.files(directories().getFirst(), "full-")) {
+            Files.delete(full);
+        }
+
+        try (var second = site.server("b", store).start()) {
+            TestSite.upload(second, "four");
+
+            assertEquals("four", site.restore(TestSite.LATEST, second.key()));
+            assertEquals("three", site.restore(between, second.key()));
+        }
+    }
 }
