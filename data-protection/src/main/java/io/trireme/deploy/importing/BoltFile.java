@@ -162,6 +162,15 @@ final class BoltFile {
             require(flags == BRANCH || flags == LEAF, page.position);
             require(HEADER_BYTES + tableBytes <= page.length, page.position);
             long start = page.position + HEADER_BYTES;
+            if (tableBytes == 0) {
+                // Only a bucket's single leaf can be empty, and then no element follows its header.
+                int rest = (int) Math.min(ELEMENT_BYTES, page.length - HEADER_BYTES);
+                require(
+                        depth == 0
+                                && flags == LEAF
+                                && buffer(start, rest).equals(ByteBuffer.allocate(rest)),
+                        page.position);
+            }
             ByteBuffer table = buffer(start, tableBytes);
             long end = start + tableBytes;
             for (int at = 0; at < tableBytes; at += ELEMENT_BYTES) {

@@ -35,7 +35,7 @@ final class SnapshotFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(bytes = {1, 2})
+    @ValueSource(bytes = {0, 1, 2})
     void leafWithTooLowACountIsDamaged(byte count) {
         byte[] database = TestSnapshots.database();
         database[TestSnapshots.LEAF + 10] = count;
@@ -51,5 +51,14 @@ final class SnapshotFileTest {
         int entry = zip.getInt(zip.capacity() - ZipFile.ENDHDR + ZipFile.ENDOFF);
 
         assertDamaged(zip.putInt(entry + ZipFile.CENLEN, 1 << 20).array());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void rootPageWhoseCountBecameZeroIsDamaged(int page) {
+        byte[] database = TestSnapshots.database();
+        database[page * TestSnapshots.PAGE_BYTES + 10] = 0;
+
+        assertDamaged(database);
     }
 }
