@@ -27,7 +27,7 @@ final class LoadShedding {
     private final LoadShedder shedder;
     private final long waitMaxNanos;
 
-    /** No user can put a limit on another, and a slow webhook limits only what it intercepts. */
+    /** No user can put a limit on another, and a slow webhook limits no other resource. */
     private record FlowKey(String user, String verb, GroupResource resource, String subresource) {}
 
     LoadShedding(RequestLimits limits, LabelledMetrics metrics, LongSupplier nanoTime) {

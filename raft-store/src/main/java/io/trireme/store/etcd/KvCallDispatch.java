@@ -15,6 +15,7 @@ import io.grpc.Status;
 import io.trireme.overload.LoadShedder;
 import io.trireme.overload.LoadShedder.Ticket;
 import io.trireme.store.etcd.wire.KVGrpc;
+import io.trireme.store.etcd.wire.RangeRequest;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -39,16 +40,18 @@ final class KvCallDispatch implements ServerInterceptor, ServerCallExecutorSuppl
      * of patient ones.
      *
      * @param timeoutClass changes with each factor of four
+     * @param serializable such a read needs no quorum, so it must not wait behind those that do
      */
-    private record FlowKey(String method, int timeoutClass) {
-        static FlowKey of(ServerCall<?, ?> call, Deadline deadline) {
+    private record FlowKey(String method, int timeoutClass, boolean serializable) {
+        static FlowKey of(ServerCall<?, ?> call, Object request, Deadline deadline) {
             long millis =
                     deadline == null
                             ? Long.MAX_VALUE
                             : deadline.timeRemaining(TimeUnit.MILLISECONDS);
             return new FlowKey(
                     call.getMethodDescriptor().getFullMethodName(),
-                    Long.numberOfLeadingZeros(Math.max(0, millis)) / 2);
+                    Long.numberOfLeadingZeros(Math.max(0, millis)) / 2,
+                    request instanceof RangeRequest range && range.getSerializable());
         }
     }
 
@@ -91,7 +94,6 @@ final class KvCallDispatch implements ServerInterceptor, ServerCallExecutorSuppl
         /** Completes when the task is done with the listener, which is not thread-safe. */
         private final CompletableFuture<ServerCall.Listener<Q>> served = new CompletableFuture<>();
 
-        private final FlowKey flow;
         private Ticket ticket;
         private Q request;
         private boolean rejected;
@@ -100,7 +102,6 @@ final class KvCallDispatch implements ServerInterceptor, ServerCallExecutorSuppl
             this.call = call;
             this.headers = headers;
             this.next = next;
-            this.flow = FlowKey.of(call, Context.current().getDeadline());
         }
 
         @Override
@@ -120,7 +121,7 @@ final class KvCallDispatch implements ServerInterceptor, ServerCallExecutorSuppl
             }
             ticket =
                     shedder.enter(
-                            flow,
+                            FlowKey.of(call, request, Context.current().getDeadline()),
                             request instanceof MessageLite message
                                     ? message.getSerializedSize()
                                     : 0);

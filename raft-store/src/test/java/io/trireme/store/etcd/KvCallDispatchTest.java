@@ -1,6 +1,7 @@
 package io.trireme.store.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 
@@ -21,6 +22,7 @@ import io.trireme.overload.LoadShedder;
 import io.trireme.store.etcd.wire.KVGrpc;
 import io.trireme.store.etcd.wire.PutRequest;
 import io.trireme.store.etcd.wire.PutResponse;
+import io.trireme.store.etcd.wire.RangeRequest;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -211,5 +213,20 @@ final class KvCallDispatchTest {
         assertEquals(Status.Code.RESOURCE_EXHAUSTED, result);
         assertEquals(List.of("shed"), steps);
         assertEquals(running, tasks.size());
+    }
+
+    /** Without a quorum, the linearizable reads keep their places until they time out. */
+    @Test
+    void aSerializableReadDoesNotWaitBehindLinearizableOnes() {
+        var kv = KVGrpc.newFutureStub(channel);
+        for (int i = 0; i < 20; i++) {
+            kv.range(RangeRequest.getDefaultInstance()).cancel(true);
+        }
+        int running = tasks.size();
+        assertTrue(running < 20);
+
+        var _ = kv.range(RangeRequest.newBuilder().setSerializable(true).build());
+
+        assertEquals(running + 1, tasks.size());
     }
 }
