@@ -3,7 +3,9 @@ package io.trireme.deploy.operations;
 import io.trireme.deploy.operations.OperationStore.Version;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The Raft leader's part: it skips machines that are off, and ends tasks that take too long. A new
@@ -13,6 +15,10 @@ final class Coordinator {
     static final Duration CLAIM_TIMEOUT = Duration.ofMinutes(2);
 
     private final Operations operations;
+
+    /** When each missing machine first held up the operation, so its later steps wait no longer. */
+    private final Map<String, Long> missingSinceNanos = new HashMap<>();
+
     private List<Object> watched = List.of();
     private long sinceNanos;
 
@@ -22,12 +28,14 @@ final class Coordinator {
 
     /** Call it while this server is not the leader. */
     void standBy() {
+        missingSinceNanos.clear();
         watched = List.of();
     }
 
     void step(long nanos) throws InterruptedException {
         Version version = operations.readLocal();
         if (version.operation().filter(Operation::active).isEmpty()) {
+            standBy();
             return;
         }
         Operation operation = version.operation().get();
@@ -38,6 +46,9 @@ final class Coordinator {
             standBy();
             return;
         }
+        missingSinceNanos
+                .keySet()
+                .removeIf(name -> operations.cluster().findMachine(name).isPresent());
         if (state.isSkipped(operations.cluster())) {
             skip(version, state, nanos);
             return;
@@ -71,12 +82,11 @@ final class Coordinator {
 
     /** Gives a server time to return first: one that repairs itself is no member for a moment. */
     private void skip(Version version, Transitions state, long nanos) {
-        List<Object> position = List.of(version.revision());
-        if (!position.equals(watched)) {
-            watched = position;
-            sinceNanos = nanos;
-        }
-        if (state.step().skippable() || nanos - sinceNanos > CLAIM_TIMEOUT.toNanos()) {
+        watched = List.of();
+        String machine = state.findTask().orElseThrow().machine();
+        if (state.step().skippable()
+                || nanos - missingSinceNanos.computeIfAbsent(machine, _ -> nanos)
+                        > CLAIM_TIMEOUT.toNanos()) {
             var _ = operations.update(version, state.skip());
         }
     }

@@ -334,4 +334,19 @@ final class OperationsTest {
                         .text()
                         .contains("abort --force"));
     }
+
+    @Test
+    void removedServerHoldsUpOnlyItsFirstStep() throws Exception {
+        submit("a");
+        var coordinator = new Coordinator(operations);
+        long later = Coordinator.CLAIM_TIMEOUT.toNanos() + 1;
+        machines.removeFirst();
+        coordinator.step(0);
+        coordinator.step(later);
+        finish(plan.steps().size() - 2);
+
+        coordinator.step(later);
+
+        assertEquals(Phase.FINISHED, progress().phase());
+    }
 }
