@@ -44,6 +44,13 @@ public final class Json {
                     .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
                     .build();
 
+    private static final JsonFactory WRAPPED_FACTORY =
+            FACTORY.rebuild()
+                    .streamReadConstraints(
+                            StreamReadConstraints.builder()
+                                    .maxNestingDepth(WRAPPED_DEPTH_MAX)
+                                    .build())
+                    .build();
     private static final JsonMapper MAPPER = JsonMapper.builder(FACTORY).build();
 
     private Json() {}
@@ -60,14 +67,19 @@ public final class Json {
 
     /** As {@link #parse}, and tells the fields that were given twice. */
     public static ParsedTree parseNotingDuplicates(byte[] body) {
-        return read(
-                body,
-                parser -> {
-                    StrictErrors errors = new StrictErrors();
-                    parser.nextToken();
-                    JsonNode value = new TreeReader(parser, new Position(), errors).read();
-                    return new ParsedTree(value, errors.list());
-                });
+        return read(body, Json::readTree);
+    }
+
+    /** As {@link #parse}, for a list, a table or a review that may hold the deepest object. */
+    public static JsonNode parseWrapped(byte[] body) {
+        return read(WRAPPED_FACTORY, body, Json::readTree).value();
+    }
+
+    private static ParsedTree readTree(JsonParser parser) {
+        StrictErrors errors = new StrictErrors();
+        parser.nextToken();
+        JsonNode value = new TreeReader(parser, new Position(), errors).read();
+        return new ParsedTree(value, errors.list());
     }
 
     /** Compact, in the order of the fields, UTF-8. */
@@ -114,10 +126,14 @@ public final class Json {
 
     /** Parses a whole body with {@code reader} and checks that nothing follows. */
     static <T> T read(byte[] body, Function<JsonParser, T> reader) {
+        return read(FACTORY, body, reader);
+    }
+
+    private static <T> T read(JsonFactory factory, byte[] body, Function<JsonParser, T> reader) {
         if (!startsAsUtf8(body)) {
             throw malformed(JsonSyntax.fault(body).orElse("invalid encoding"));
         }
-        try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), body)) {
+        try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), body)) {
             return readWhole(parser, reader, body);
         } catch (StreamConstraintsException tooMuch) {
             throw malformed(limitReached(tooMuch));

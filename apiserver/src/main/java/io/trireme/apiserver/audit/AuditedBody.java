@@ -36,7 +36,7 @@ record AuditedBody(String mediaType, byte[] bytes, boolean tooLarge) {
             } else if (mediaType.endsWith("yaml")) {
                 tree = Optional.of(YamlTrees.parse(bytes).value());
             } else if (mediaType.isEmpty() || mediaType.endsWith("json")) {
-                tree = Optional.of(Json.parse(bytes));
+                tree = Optional.of(Json.parseWrapped(bytes));
             } else {
                 tree = Optional.empty();
             }

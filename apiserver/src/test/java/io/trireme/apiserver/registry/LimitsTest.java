@@ -2,6 +2,7 @@ package io.trireme.apiserver.registry;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.trireme.api.codec.Json;
 import io.trireme.apiserver.HttpHeaders;
 
 import org.junit.jupiter.api.AfterEach;
@@ -88,6 +89,23 @@ final class LimitsTest {
         assertEquals(
                 "a field name, map key or list key has more than 50000 bytes",
                 answer.text("/message"));
+        assertEquals(404, registry.get(path + "/a").status());
+    }
+
+    @Test
+    void deepestObjectIsListedAndDeleted() throws InterruptedException {
+        String path = "/apis/apps/v1/namespaces/default/controllerrevisions";
+        int levels = Json.DEPTH_MAX - 2;
+        String object =
+                "{\"metadata\":{\"name\":\"a\"},\"revision\":1,\"data\":{\"a\":"
+                        + "[".repeat(levels)
+                        + "]".repeat(levels)
+                        + "}}";
+        var yaml = HttpHeaders.of("Accept", "application/yaml");
+
+        assertEquals(201, registry.call("POST", path, object).status());
+        assertEquals(200, registry.call("GET", path, yaml, "").status());
+        assertEquals(200, registry.call("DELETE", path, yaml, "").status());
         assertEquals(404, registry.get(path + "/a").status());
     }
 }

@@ -196,5 +196,6 @@ class ObjectCodecTest {
 
         assertEquals(data, ObjectCodec.toTree(listed).get("data"));
         assertEquals(listed, watched);
+        assertEquals(data, Json.parseWrapped(list).at("/items/0/data"));
     }
 }

@@ -134,7 +134,7 @@ public final class HistoryClient implements AutoCloseable {
      */
     private JsonNode send(ApiCall call) throws InterruptedException {
         try {
-            return Json.parse(new ApiClient(transport).send(call));
+            return Json.parseWrapped(new ApiClient(transport).send(call));
         } catch (ApiUnreachableException e) {
             throw new ApiClientException(ApiStatus.bare(504, "Timeout", e.getMessage()));
         }

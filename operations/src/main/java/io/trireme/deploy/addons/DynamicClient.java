@@ -134,7 +134,7 @@ final class DynamicClient {
             throw new ApiClientException(
                     StatusReader.read(response.status(), response.headers(), response.body()));
         }
-        return Json.parse(response.body());
+        return Json.parseWrapped(response.body());
     }
 
     private static String root(String apiVersion) {

@@ -92,7 +92,7 @@ final class WebhookConversion implements VersionConverter {
     private JsonNode answer(ConversionReview review) throws WebhookException, InterruptedException {
         byte[] answer = calls.post(address, Json.write(review.request()), LIMIT);
         try {
-            return Json.parse(answer);
+            return Json.parseWrapped(answer);
         } catch (ApiStatusException e) {
             throw new WebhookException(e.status().message());
         }

@@ -94,7 +94,9 @@ final class ListWriter {
         renderer.appendItem(form, object, json);
         out.writeBytes(
                 YamlText.write(
-                        JsonNodeFactory.instance.arrayNode().add(Json.parse(json.toByteArray()))));
+                        JsonNodeFactory.instance
+                                .arrayNode()
+                                .add(Json.parseWrapped(json.toByteArray()))));
     }
 
     /**

@@ -121,7 +121,7 @@ public final class Replies {
     private static byte[] finished(ReplyForm form, byte[] bytes) {
         return switch (form.syntax()) {
             case PROTOBUF -> bytes;
-            case YAML -> YamlText.write(Json.parse(bytes));
+            case YAML -> YamlText.write(Json.parseWrapped(bytes));
             case JSON -> {
                 if (form.pretty()) {
                     yield IndentedJson.of(bytes);

@@ -43,7 +43,7 @@ record AdmissionReview(String reviewVersion, String uid) {
             }
             JsonNode operations;
             try {
-                operations = Json.parse(Base64.getDecoder().decode(patch));
+                operations = Json.parseWrapped(Base64.getDecoder().decode(patch));
             } catch (IllegalArgumentException | ApiStatusException e) {
                 throw undecodable(e.getMessage());
             }
@@ -99,7 +99,7 @@ record AdmissionReview(String reviewVersion, String uid) {
     Answer answer(byte[] body, boolean mayChange) throws WebhookException {
         JsonNode review;
         try {
-            review = Json.parse(body);
+            review = Json.parseWrapped(body);
         } catch (ApiStatusException e) {
             throw new WebhookException(e.status().message());
         }
