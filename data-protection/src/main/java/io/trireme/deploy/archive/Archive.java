@@ -58,7 +58,8 @@ public final class Archive implements AutoCloseable {
             Store store,
             Encryption encryption,
             InstantSource clock,
-            FullBackups.FreeSpace free) {
+            FullBackups.FreeSpace free,
+            Storage.Opener offSite) {
         this.config = config;
         this.store = store;
         this.purge = new StoreKey(store, "purge");
@@ -78,7 +79,8 @@ public final class Archive implements AutoCloseable {
                         sealer,
                         new Heartbeats(encryption::pastKeys),
                         this::purgeFloor,
-                        clock);
+                        clock,
+                        offSite);
         this.guard = new ForkGuard(config.name(), parts.continuity(), clock);
         this.follower = new Follower(parts, guard);
         this.following = new RetryLoop("archive", "archive is paused", SECOND, this::follow);
@@ -109,7 +111,12 @@ public final class Archive implements AutoCloseable {
     public static Archive start(
             ServerConfig config, Store store, Encryption encryption, InstantSource clock) {
         return new Archive(
-                        config, store, encryption, clock, path -> DataDisk.space(path).freeBytes())
+                        config,
+                        store,
+                        encryption,
+                        clock,
+                        path -> DataDisk.space(path).freeBytes(),
+                        Storage::open)
                 .start();
     }
 

@@ -22,7 +22,8 @@ record ArchiveParts(
         Sealer sealer,
         Heartbeats heartbeats,
         Supplier<Revision> purgeFloor,
-        InstantSource clock) {
+        InstantSource clock,
+        Storage.Opener offSite) {
     Continuity continuity() {
         return new Continuity(new Timeline(store, config.clusterId()), files, sealer);
     }

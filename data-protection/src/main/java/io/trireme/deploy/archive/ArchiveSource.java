@@ -166,7 +166,11 @@ public final class ArchiveSource implements AutoCloseable {
 
     /** The directory of an uploader. */
     static ArchiveSource offSite(ArchiveUrl url) throws IOException {
-        return new ArchiveSource(url, Storage.open(url), true);
+        return offSite(url, Storage::open);
+    }
+
+    static ArchiveSource offSite(ArchiveUrl url, Storage.Opener opener) throws IOException {
+        return new ArchiveSource(url, opener.open(url), true);
     }
 
     private boolean hasFiles() throws IOException {

@@ -25,10 +25,11 @@ final class OffSite implements AutoCloseable {
     /** Without the segments before the newest full backup. */
     private final AtomicReference<Catalog> catalog = new AtomicReference<>(Catalog.EMPTY);
 
-    OffSite(Continuity continuity, UploaderClaim claim, ArchiveUrl url) throws IOException {
+    OffSite(Continuity continuity, UploaderClaim claim, ArchiveUrl url, Storage.Opener opener)
+            throws IOException {
         this.continuity = continuity;
         this.claim = claim;
-        this.source = ArchiveSource.offSite(url.resolve(claim.directory()));
+        this.source = ArchiveSource.offSite(url.resolve(claim.directory()), opener);
     }
 
     ArchiveSource source() {

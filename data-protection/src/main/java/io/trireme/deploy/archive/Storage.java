@@ -20,6 +20,11 @@ interface Storage extends AutoCloseable {
         boolean visit(String name, long sizeBytes) throws IOException;
     }
 
+    /** Opens the storage that an uploader writes to. */
+    interface Opener {
+        Storage open(ArchiveUrl url) throws IOException;
+    }
+
     /** Contacts nothing yet. */
     static Storage open(ArchiveUrl url) throws IOException {
         return switch (url) {

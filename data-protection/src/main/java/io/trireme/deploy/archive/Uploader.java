@@ -216,7 +216,7 @@ final class Uploader implements AutoCloseable {
                 UploaderClaim.take(
                         parts.config().name(), url, parts.continuity(), parts.clock().instant());
         if (claim.isPresent()) {
-            var remote = new OffSite(parts.continuity(), claim.get(), url);
+            var remote = new OffSite(parts.continuity(), claim.get(), url, parts.offSite());
             transfer = Optional.of(new Transfer(parts, follower, remote));
             listing.finish();
             log.atInfo().addKeyValue("url", remote.source().url()).log("uploading the archive");

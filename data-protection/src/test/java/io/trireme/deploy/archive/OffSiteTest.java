@@ -303,7 +303,11 @@ final class OffSiteTest {
             var second = claim(server);
             assertEquals(first.directory(), second.directory());
             try (var stale =
-                    new OffSite(continuity(server), first, new ArchiveUrl.Directory(offSite))) {
+                    new OffSite(
+                            continuity(server),
+                            first,
+                            new ArchiveUrl.Directory(offSite),
+                            Storage::open)) {
                 var file = new ArchiveFile(ArchiveFile.Kind.FULL, 1, 1, Instant.EPOCH, 0);
                 assertThrows(
                         StoreException.Unavailable.class,

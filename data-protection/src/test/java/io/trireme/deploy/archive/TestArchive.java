@@ -36,6 +36,7 @@ final class TestArchive implements AutoCloseable {
     volatile Duration ahead = Duration.ZERO;
     volatile long freeBytes = 1L << 40;
     final InstantSource clock = () -> Instant.now().plus(ahead);
+    Storage.Opener offSite = Storage::open;
     Archive archive;
 
     interface Check {
@@ -69,7 +70,7 @@ final class TestArchive implements AutoCloseable {
 
     /** Starts the archive, and waits until it has caught up. */
     TestArchive start() throws IOException {
-        archive = new Archive(config, store, encryption, clock, _ -> freeBytes).start();
+        archive = new Archive(config, store, encryption, clock, _ -> freeBytes, offSite).start();
         var _ = archive.history().spans();
         return this;
     }

@@ -2,6 +2,8 @@ package io.trireme.deploy.archive;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.common.reflect.Reflection;
+
 import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.store.Store;
 import io.trireme.store.StoreStatus;
@@ -14,11 +16,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Uploads resume without an operator. */
@@ -51,6 +56,22 @@ final class UploadFailureTest {
                         real.peers());
             }
         };
+    }
+
+    /** File permissions would not stop root. */
+    private static Storage denyingDeletions(Storage storage, AtomicBoolean denied) {
+        return Reflection.newProxy(
+                Storage.class,
+                (_, method, arguments) -> {
+                    if (denied.get() && method.getName().equals("delete")) {
+                        throw new AccessDeniedException((String) arguments[0]);
+                    }
+                    try {
+                        return method.invoke(storage, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
     }
 
     private static boolean uploads(TestArchive server) {
@@ -130,23 +151,21 @@ final class UploadFailureTest {
     void fullBackupsAreUploadedWhileDeletionsFail() throws IOException, InterruptedException {
         try (var server = site.server("a", new InMemoryStore()).start()) {
             TestSite.upload(server, "before");
-            // Permissions do not stop root. February 30 is read as February 28, so the deletion
-            // of this expired file meets a directory that is not empty.
             Path directory = TestArchive.files(site.directory(), "trireme-").getFirst();
-            String prefix = "secrets-%019d-%019d-202102".formatted(0, 0);
-            Path obstacle =
-                    Files.createDirectories(directory.resolve(prefix + "28T000000.000Z.sealed/x"));
-            Files.createFile(directory.resolve(prefix + "30T000000.000Z.sealed"));
+            String expired = "secrets-%019d-%019d-20210228T000000.000Z.sealed".formatted(0, 0);
+            var denied = new AtomicBoolean(true);
             server.stop();
+            Files.createFile(directory.resolve(expired));
+            server.offSite = url -> denyingDeletions(Storage.open(url), denied);
             server.start();
-            TestArchive.await(() -> server.warnings().contains(prefix));
+            TestArchive.await(() -> server.warnings().contains(expired));
 
             RecoveryKey.generate().write(server.recoveryKey());
             TestSite.upload(server, "after");
 
             assertEquals("after", site.restore(TestSite.LATEST, server.key()));
             TestSite.assertContains("old files cannot be deleted", server.warnings());
-            Files.delete(obstacle);
+            denied.set(false);
             TestArchive.await(() -> server.warnings().isEmpty());
         }
     }
