@@ -10,6 +10,7 @@ import io.trireme.chaos.life.plan.StepType;
 import io.trireme.chaos.life.plan.StepTypes;
 import io.trireme.chaos.life.run.LifeRun;
 import io.trireme.chaos.report.LifeSummary;
+import io.trireme.chaos.report.Report;
 import io.trireme.chaos.run.Progress;
 import io.trireme.chaos.targets.Launcher;
 import io.trireme.deploy.config.CommandHint;
@@ -164,7 +165,7 @@ public final class ChaosLifeCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw new ConfigException("cannot read " + file + ": " + e, e);
         } catch (IllegalArgumentException e) {
-            throw new ConfigException(file + ": " + e.getMessage(), e);
+            throw new ConfigException(file + ": " + Report.clean(e.getMessage()), e);
         }
     }
 

@@ -67,6 +67,7 @@ final class RoundRun {
             (planned.type().isOperation() ? operations : disturbances)
                     .add(
                             new Context(
+                                    planned.type().name(),
                                     steps.get(planned.type()),
                                     planned,
                                     planned.targetsAmong(servers)));
@@ -80,9 +81,9 @@ final class RoundRun {
             }
         }
         Thread.sleep(LEAD);
-        return overlap(all)
-                && settle(disturbances, all.getFirst())
-                && settle(operations, all.getFirst());
+        Context first = all.getFirst();
+        var healer = new Context("healing", first.step, first.planned, List.of());
+        return overlap(all) && settle(disturbances, healer) && settle(operations, healer);
     }
 
     private boolean overlap(List<Context> all) throws InterruptedException {
@@ -123,13 +124,15 @@ final class RoundRun {
     }
 
     private final class Context implements StepContext, Callable<Boolean> {
+        private final String label;
         private final Step step;
         private final PlannedStep planned;
         private final List<String> targets;
         private boolean announced;
         private Optional<Duration> activeSince = Optional.empty();
 
-        Context(Step step, PlannedStep planned, List<String> targets) {
+        Context(String label, Step step, PlannedStep planned, List<String> targets) {
+            this.label = label;
             this.step = step;
             this.planned = planned;
             this.targets = targets;
@@ -215,7 +218,7 @@ final class RoundRun {
 
         @Override
         public void log(String line) {
-            journal.log(step.type() + ": " + line);
+            journal.log(label + ": " + line);
         }
 
         @Override

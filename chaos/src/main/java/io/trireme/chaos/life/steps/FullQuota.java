@@ -47,6 +47,14 @@ record FullQuota(Site site) implements Step {
     }
 
     private void fill() throws IOException, InterruptedException {
+        // A revert may have removed the namespace.
+        site.api()
+                .send(
+                        "POST",
+                        "/api/v1/namespaces",
+                        Map.of("metadata", Map.of("name", NAMESPACE)),
+                        409,
+                        INSUFFICIENT_STORAGE);
         int bytes = OBJECT_BYTES;
         while (bytes > 0) {
             if (!fits(bytes)) {
