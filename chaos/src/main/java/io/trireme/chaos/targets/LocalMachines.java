@@ -35,6 +35,10 @@ public final class LocalMachines {
     /** The directory of {@code machine.sh} and of the files that it reads. */
     static final String PROPERTIES = "machines";
 
+    /** What {@code up} needs for a network namespace, and what {@code machine.sh} needs in one. */
+    private static final List<String> PROGRAMS =
+            List.of("containerd", "runc", "nft", "conntrack", "ip", "busybox", "setpriv");
+
     private static final String BUCKET = "bucket";
     private static final String RELAY = "relay";
     private static final Duration POLL = Duration.ofMillis(250);
@@ -42,6 +46,7 @@ public final class LocalMachines {
     private final Launcher launcher;
     private final ScratchCluster scratch;
     private final Optional<PowerCutDisk> bucket;
+    private final Optional<String> isolationNeeds;
     private final List<LocalMachine> servers = new ArrayList<>();
     private final Map<String, LocalService> agents = new TreeMap<>();
     private final Map<String, LocalService> services = new ConcurrentHashMap<>();
@@ -52,10 +57,14 @@ public final class LocalMachines {
     private volatile Optional<String> laterClusterId = Optional.empty();
 
     private LocalMachines(
-            Launcher launcher, ScratchCluster scratch, Optional<PowerCutDisk> bucket) {
+            Launcher launcher,
+            ScratchCluster scratch,
+            Optional<PowerCutDisk> bucket,
+            Optional<String> isolationNeeds) {
         this.launcher = launcher;
         this.scratch = scratch;
         this.bucket = bucket;
+        this.isolationNeeds = isolationNeeds;
     }
 
     /**
@@ -72,20 +81,30 @@ public final class LocalMachines {
         }
         var scratch = ScratchCluster.create(launcher, cleanup);
         Path archive = Files.createDirectory(scratch.file(BUCKET));
-        Optional<String> missing = scratch.disks().needs();
+        // In a checkout, `up` would install the programs, which only a user of real nodes expects.
+        Optional<String> missing =
+                scratch.disks()
+                        .needs()
+                        .or(() -> nodes > 0 ? Optional.empty() : findMissingPrograms());
         if (missing.isPresent() && nodes > 0) {
             throw new NotRunException("real nodes need " + missing.get());
         }
         Optional<PowerCutDisk> bucket =
                 missing.isEmpty() ? Optional.of(PowerCutDisk.mount(archive)) : Optional.empty();
         bucket.ifPresent(disk -> cleanup.add("unmount " + archive, disk::close));
-        var cluster = new LocalMachines(launcher, scratch, bucket);
+        var cluster = new LocalMachines(launcher, scratch, bucket, missing);
         for (int number = 1; number <= servers; number++) {
             cluster.servers.add(new LocalMachine(cluster, scratch.disks(), number));
         }
         cluster.up(nodes, settings);
         cluster.startSupervisor(cleanup);
         return cluster;
+    }
+
+    private static Optional<String> findMissingPrograms() {
+        return PROGRAMS.stream()
+                .filter(program -> !Command.isInstalled(program))
+                .reduce((earlier, program) -> earlier + ", " + program);
     }
 
     private void up(int nodes, List<String> settings) throws IOException {
@@ -201,7 +220,7 @@ public final class LocalMachines {
 
     /** What is missing for faults of disks and of the network. */
     public Optional<String> isolationNeeds() {
-        return isIsolated() ? Optional.empty() : Optional.of("root and /dev/fuse");
+        return isolationNeeds;
     }
 
     public Path bucket() {

@@ -72,13 +72,15 @@ record LocalProcesses(Path cluster) {
         }
     }
 
-    /** Writes the pid file by which the commands find a process. */
+    /** Writes the pid file by which the commands find a process, unless it has already exited. */
     void register(String name, ProcessHandle process) throws IOException {
-        Directories.write(
-                cluster.resolve("run").resolve(name + ".pid"),
-                process.pid()
-                        + " "
-                        + process.info().startInstant().map(Instant::toString).orElse(""));
+        // A file without the start time would match the next process with that pid.
+        Optional<Instant> started = process.info().startInstant();
+        if (started.isPresent()) {
+            Directories.write(
+                    cluster.resolve("run").resolve(name + ".pid"),
+                    process.pid() + " " + started.get());
+        }
     }
 
     /** A process's {@code cmdline} or {@code environ}; empty once it has exited. */

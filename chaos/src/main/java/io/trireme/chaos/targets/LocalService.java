@@ -24,9 +24,10 @@ public final class LocalService {
     /** Moves the shell into the cgroups of the process $1, which are below those in the file $2. */
     private static final String JOIN_CGROUPS =
             """
- for file in $(grep -lrsx --include=cgroup.procs "$1" $(cat "$2")); do echo $$ >"$file"; done
- shift 2; exec "$@"
- """;
+            while read -r root; do grep -lrsx --include=cgroup.procs "$1" "$root"; done <"$2" |
+              while read -r file; do echo $$ >"$file"; done
+            shift 2; exec "$@"
+            """;
 
     /** The namespaces in which a process runs. */
     enum Place {

@@ -195,7 +195,20 @@ public final class LifeRun {
                                 !round.steps().isEmpty()
                                         && System.nanoTime() - startNanos
                                                 < options.length().toNanos())
+                .takeWhile(_ -> hasHeapLeft())
                 .iterator();
+    }
+
+    /** The disks and the bucket are in the heap, and a JVM that runs out of it cannot clean up. */
+    private boolean hasHeapLeft() {
+        Runtime runtime = Runtime.getRuntime();
+        runtime.gc();
+        if (runtime.totalMemory() - runtime.freeMemory() < runtime.maxMemory() / 3 * 2) {
+            return true;
+        }
+        progress.timed(
+                "no further round fits into the heap; raise TRIREME_HEAP_MAX for a longer life");
+        return false;
     }
 
     private void runRounds(Life life, Iterator<Round> rounds, List<ScenarioResult> parts)

@@ -64,7 +64,7 @@ public final class LocalLifeCluster implements LifeCluster {
                         new TypingAccident(site, StepTypes.COMMAND_TWICE, TypingAccident::repeat)));
     }
 
-    /** Starts a cluster that the cleanup deletes. As root, it needs the programs of real nodes. */
+    /** Starts a cluster that the cleanup deletes. */
     public static LifeCluster start(Options options, Cleanup cleanup)
             throws IOException, InterruptedException {
         // A life has more damage in an hour than a server is meant to repair.

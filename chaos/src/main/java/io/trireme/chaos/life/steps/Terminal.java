@@ -1,4 +1,5 @@
 package io.trireme.chaos.life.steps;
+import java.util.ArrayList;
 
 import io.trireme.chaos.life.StepContext;
 import io.trireme.chaos.scenario.ScenarioFailure;
@@ -41,7 +42,14 @@ record Terminal(
 
     /** A command that has been entered. */
     record Running(
-            Terminal terminal, Command command, Process process, Path output, long startNanos) {
+            Terminal terminal, Command command, Process process, Path output, long startNanos)
+            implements AutoCloseable {
+        /** Kills the command, which Ctrl-C does not reach. */
+        @Override
+        public void close() {
+            process.destroyForcibly();
+        }
+
         /** Returns when the command has printed something, or has ended. */
         void awaitOutput() throws IOException, InterruptedException {
             while (Files.size(output) == 0 && !process.waitFor(POLL)) {

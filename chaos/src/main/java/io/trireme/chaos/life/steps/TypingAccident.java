@@ -22,30 +22,33 @@ record TypingAccident(Site site, StepType type, Kind kind) implements Step {
     /** Ends a command soon after its first output, and types it again. */
     static Command.Exit interrupt(Terminal.Line line, StepContext context)
             throws IOException, InterruptedException {
-        Terminal.Running first = line.enter();
-        first.awaitOutput();
-        if (first.process().waitFor(Duration.ofMillis(context.planned().variant() / 4))) {
-            return first.await();
+        try (Terminal.Running first = line.enter()) {
+            first.awaitOutput();
+            if (first.process().waitFor(Duration.ofMillis(context.planned().variant() / 4))) {
+                return first.await();
+            }
+            context.begin();
+            if (context.planned().choose(List.of(true, false))) {
+                first.process().destroy();
+            } else {
+                first.process().destroyForcibly();
+            }
+            return better(first.await(), line.enter().await());
         }
-        context.begin();
-        if (context.planned().choose(List.of(true, false))) {
-            first.process().destroy();
-        } else {
-            first.process().destroyForcibly();
-        }
-        return better(first.await(), line.enter().await());
     }
 
     /** Types a command in two terminals at once, or again after its end. */
     static Command.Exit repeat(Terminal.Line line, StepContext context)
             throws IOException, InterruptedException {
-        Terminal.Running first = line.enter();
-        context.begin();
-        if (context.planned().choose(List.of(true, false))) {
-            return better(first.await(), line.enter().await());
+        try (Terminal.Running first = line.enter()) {
+            context.begin();
+            if (context.planned().choose(List.of(true, false))) {
+                return better(first.await(), line.enter().await());
+            }
+            try (Terminal.Running second = line.enter()) {
+                return better(first.await(), second.await());
+            }
         }
-        Terminal.Running second = line.enter();
-        return better(first.await(), second.await());
     }
 
     private static Command.Exit better(Command.Exit first, Command.Exit second) {
