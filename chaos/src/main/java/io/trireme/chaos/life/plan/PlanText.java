@@ -65,6 +65,8 @@ public final class PlanText {
         if (parser.rounds.isEmpty()) {
             throw new IllegalArgumentException("the plan has no round");
         }
+        int empty = parser.rounds.indexOf(List.<PlannedStep>of());
+        require(empty < 0, "round " + (empty + 1) + " has no step");
         return new Plan(
                 parser.seed, parser.servers, parser.rounds.stream().map(Round::new).toList());
     }

@@ -73,13 +73,17 @@ final class Life {
                 .filter(step -> wanted.contains(step.type()))
                 .sorted(Comparator.comparingInt(step -> StepTypes.ALL.indexOf(step.type())))
                 .forEach(life::register);
-        life.status.awaitWhole(cluster.endpoints());
+        return life;
+    }
+
+    /** Observes the cluster before its first round. */
+    void observeStart() throws IOException, InterruptedException {
+        status.awaitWhole(cluster.endpoints());
         try (var server = Connection.toFirst(cluster.endpoints())) {
             Eventually.run(() -> server.ensure("/api/v1/namespaces", "life"));
         }
-        Eventually.run(life.levels::measureStart);
-        life.takeMoment("the start");
-        return life;
+        Eventually.run(levels::measureStart);
+        takeMoment("the start");
     }
 
     private void register(Step step) {

@@ -128,16 +128,23 @@ public final class LifeRun {
             supervisor.cleanUp();
             progress.timed("starting a " + target + "; seed " + cluster.seed());
             life = Optional.of(Life.start(cluster, options.steps(), progress, cleanup));
+            life.get().observeStart();
             runRounds(life.get(), rounds(life.get().summary(options.earlier()), replay), parts);
-            if (parts.getLast().verdict() == Verdict.FAILED && reported.test(parts.getLast())) {
-                keepLogs(life.get());
-            }
         } catch (InterruptedException _) {
             interrupted = true;
             parts.add(stopped("the run was interrupted"));
         } catch (IOException | RuntimeException e) {
             interrupted = Thread.interrupted();
             parts.add(stopped(e instanceof NotRunException ? e.getMessage() : e.toString()));
+        }
+        boolean wantsLogs =
+                switch (parts.getLast().verdict()) {
+                    case PASSED -> false;
+                    case FAILED -> true;
+                    case NOT_RUN -> options.report().isPresent();
+                };
+        if (wantsLogs && reported.test(parts.getLast())) {
+            life.ifPresent(this::keepLogs);
         }
         LifeSummary summary =
                 life.map(one -> one.summary(options.earlier()))

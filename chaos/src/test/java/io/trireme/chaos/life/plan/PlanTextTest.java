@@ -32,6 +32,7 @@ final class PlanTextTest {
             textBlock =
                     """
     seed 1 | the plan has no round
+                    round;restart;round | round 2 has no step
     seed x | line 1: seed needs one whole number
     servers 2 | line 1: a life has 1, 3 or 5 servers
     restart | line 1: a line with 'round' must come before restart
