@@ -53,17 +53,36 @@ final class Credentials {
                                                     pem.getBytes(UTF_8),
                                                     secret.getBytes(UTF_8)))
                             .orElseGet(() -> TlsContexts.trusting(ca));
-            ApiCall call = ApiCall.get("/api");
             try (var connection = new Connection(server.getAuthority(), server, tls)) {
                 return Eventually.get(
-                        () ->
-                                isAccepted(
-                                        connection,
-                                        certificate.isPresent()
-                                                ? call
-                                                : call.withHeader(
-                                                        "Authorization", "Bearer " + secret)));
+                        () -> {
+                            try {
+                                return isAcceptedOn(connection);
+                            } catch (IOException e) {
+                                if (certificate.isEmpty()
+                                        || !(e.getCause() instanceof SSLException)) {
+                                    throw e;
+                                }
+                                requireHandshake(server, ca);
+                                return false;
+                            }
+                        });
             }
+        }
+
+        private boolean isAcceptedOn(Connection server) throws IOException, InterruptedException {
+            ApiCall call = ApiCall.get("/api");
+            int status =
+                    server.call(
+                                    certificate.isPresent()
+                                            ? call
+                                            : call.withHeader("Authorization", "Bearer " + secret))
+                            .status();
+            return switch (status) {
+                case 200 -> true;
+                case 401, 403 -> false;
+                default -> throw new IOException("GET /api returned " + status);
+            };
         }
     }
 
@@ -72,20 +91,12 @@ final class Credentials {
         this.journal = journal;
     }
 
-    private static boolean isAccepted(Connection server, ApiCall call)
+    /** A failed handshake is the rejection of a certificate only if one without it succeeds. */
+    private static void requireHandshake(URI server, byte[] ca)
             throws IOException, InterruptedException {
-        try {
-            int status = server.call(call).status();
-            return switch (status) {
-                case 200 -> true;
-                case 401, 403 -> false;
-                default -> throw new IOException("GET /api returned " + status);
-            };
-        } catch (IOException e) {
-            if (e.getCause() instanceof SSLException) {
-                return false;
-            }
-            throw e;
+        try (var anonymous =
+                new Connection(server.getAuthority(), server, TlsContexts.trusting(ca))) {
+            anonymous.call(ApiCall.get("/livez"));
         }
     }
 

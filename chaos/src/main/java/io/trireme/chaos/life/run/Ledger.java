@@ -72,10 +72,19 @@ final class Ledger {
     /** Reads the latest write, because a server may lack data only while a fault lasts. */
     void readLatest(Connection server) throws IOException, InterruptedException {
         Entry entry = latest.orElseThrow();
-        if (server.call(ApiCall.get(NAMESPACE + "/" + entry.resource() + "/" + entry.write().key()))
-                        .status()
-                == 404) {
+        int status =
+                server.call(
+                                ApiCall.get(
+                                        NAMESPACE
+                                                + "/"
+                                                + entry.resource()
+                                                + "/"
+                                                + entry.write().key()))
+                        .status();
+        if (status == 404) {
             journal.observe(new MissedWrite(server.name(), entry.write()));
+        } else if (status != 200) {
+            throw new IOException("a read returned " + status);
         }
     }
 
@@ -92,10 +101,18 @@ final class Ledger {
         return entries;
     }
 
-    /** Observes the entries of every ready server. */
-    void observeStates(Endpoints endpoints) throws IOException, InterruptedException {
+    /**
+     * Observes the entries of every ready server.
+     *
+     * @param whole whether all servers must be ready
+     */
+    void observeStates(Endpoints endpoints, boolean whole)
+            throws IOException, InterruptedException {
         Duration at = journal.now();
         var states = readReady(endpoints);
+        if (whole && states.size() < endpoints.servers().size()) {
+            throw new IOException("not all servers are ready, only " + states.keySet());
+        }
         if (Set.copyOf(states.values()).size() > 1 && !states.equals(readReady(endpoints))) {
             // A write whose client gave up was still on its way.
             throw new IOException("the entries change although no client writes");

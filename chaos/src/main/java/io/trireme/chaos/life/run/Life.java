@@ -122,7 +122,7 @@ final class Life {
                             && journal.attempt(
                                     "the recovery", () -> status.awaitWhole(cluster.endpoints()));
         }
-        observeStates();
+        observeStates(whole);
         if (whole) {
             journal.attempt(
                     "the check",
@@ -160,7 +160,7 @@ final class Life {
                     }
                     levels.observe(rounds.size());
                 });
-        observeStates();
+        observeStates(true);
         return journal.conclude(
                 "the end", "Earlier moments still restore, and the cluster becomes idle.");
     }
@@ -172,10 +172,10 @@ final class Life {
         return earlier.subList(0, Math.ceilDiv(earlier.size(), 4));
     }
 
-    private void observeStates() throws InterruptedException {
+    private void observeStates(boolean whole) throws InterruptedException {
         journal.attempt(
                 "reading the entries",
-                () -> Eventually.run(() -> ledger.observeStates(cluster.endpoints())));
+                () -> Eventually.run(() -> ledger.observeStates(cluster.endpoints(), whole)));
     }
 
     private void takeMoment(String name) throws IOException, InterruptedException {

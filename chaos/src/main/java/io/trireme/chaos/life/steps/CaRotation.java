@@ -40,8 +40,12 @@ record CaRotation(Site site, StepType type, AtomicReference<Duration> begun) imp
     }
 
     @Override
-    public void settle(StepContext context) throws IOException {
-        if (finishes() && !isOpen()) {
+    public void settle(StepContext context) throws IOException, InterruptedException {
+        if (isOpen() == finishes()) {
+            // The faults have defeated the command, so it must work without them.
+            new Operations(site, site.terminal(context)).complete(finishes() ? FINISH : BEGIN);
+        }
+        if (finishes()) {
             context.revokeCredentials(begun.get());
         }
     }

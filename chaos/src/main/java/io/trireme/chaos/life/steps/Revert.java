@@ -51,7 +51,7 @@ final class Revert implements Step {
         try (var _ = Undo.all(majority ? others : List.of(), LocalMachine::switchOff)) {
             try (var _ = Undo.all(reverted, LocalMachine::switchOff)) {
                 context.begin();
-                if (majority) {
+                if (majority || hitsSurvivor(context)) {
                     context.observe(new PossibleLoss(type().name(), taken, context.now()));
                 }
                 for (LocalMachine machine : reverted) {
@@ -68,6 +68,14 @@ final class Revert implements Step {
                 Thread.sleep(context.planned().length().multipliedBy(2));
             }
         }
+    }
+
+    /** A recovery makes one server's history that of the cluster. */
+    private static boolean hitsSurvivor(StepContext context) {
+        return context.round()
+                .find(StepTypes.RECOVER)
+                .filter(recover -> context.planned().targets().containsAll(recover.targets()))
+                .isPresent();
     }
 
     private Path snapshot(LocalMachine machine) {
