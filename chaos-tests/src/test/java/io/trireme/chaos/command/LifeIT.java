@@ -123,6 +123,8 @@ final class LifeIT {
                                 "--minutes=15",
                                 "--earlier=" + Files.createDirectories(REPORTS)));
         if (upgrade) {
+            // That release loses data in these accidents, and the first rounds would hit it.
+            arguments.add("--without=revert,clone,disk-missing");
             arguments.add("--upgrade-from=" + Release.THIRD.require().script());
         }
         start("seed-" + seed + "-" + number, arguments).assertEnds(0, "Every invariant held");
