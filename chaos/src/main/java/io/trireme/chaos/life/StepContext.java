@@ -25,6 +25,9 @@ public interface StepContext {
     /** Marks the end of the effect. The return from {@link Step#run} does so too. */
     void end();
 
+    /** Takes back a {@link #begin} at or after that time, because the attempt had no effect. */
+    void cancelBegin(Duration attempted);
+
     /** Gives the round's operations time to begin, and then waits for the step's planned length. */
     void hold() throws InterruptedException;
 

@@ -208,6 +208,11 @@ final class RoundRun {
         }
 
         @Override
+        public void cancelBegin(Duration attempted) {
+            since = since.filter(from -> from.compareTo(attempted) < 0);
+        }
+
+        @Override
         public void hold() throws InterruptedException {
             Thread.sleep(
                     isLong(planned)

@@ -201,6 +201,11 @@ final class RoundRun {
         }
 
         @Override
+        public synchronized void cancelBegin(Duration attempted) {
+            activeSince = activeSince.filter(since -> since.compareTo(attempted) < 0);
+        }
+
+        @Override
         public void hold() throws InterruptedException {
             var _ = operationsStarted.await(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             Thread.sleep(planned.length());

@@ -4,7 +4,6 @@ import io.trireme.chaos.life.Step;
 import io.trireme.chaos.life.StepContext;
 import io.trireme.chaos.life.plan.StepType;
 import io.trireme.chaos.life.plan.StepTypes;
-import io.trireme.chaos.scenario.ScenarioFailure;
 
 import java.io.IOException;
 import java.time.Duration;

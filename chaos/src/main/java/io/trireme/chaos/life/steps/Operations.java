@@ -73,6 +73,7 @@ record Operations(Site site, Terminal terminal) {
                                         .findActiveOperation()
                                         .filter(farEnough.or(Operations::isPaused).negate());
                         if (going.isPresent()) {
+                            terminal.onEffect().run();
                             throw new IOException("the operation does not end: " + going.get());
                         }
                         JsonNode progress = site.api().lastOperation().path("progress");

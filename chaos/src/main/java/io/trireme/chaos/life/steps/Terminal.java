@@ -1,5 +1,4 @@
 package io.trireme.chaos.life.steps;
-import java.util.ArrayList;
 
 import io.trireme.chaos.life.StepContext;
 import io.trireme.chaos.scenario.ScenarioFailure;
@@ -14,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 record Terminal(
         LocalMachines cluster, StepContext context, Runnable onEffect, Optional<Slip> slip) {
     private static final Duration POLL = Duration.ofMillis(100);
+    private static final int SIGNAL_EXIT_MIN = 128;
 
     /** An accident in typing a command. */
     interface Slip {
@@ -86,6 +87,11 @@ record Terminal(
                     StandardOpenOption.APPEND);
             Files.delete(output);
             return exit;
+        }
+
+        /** Whether the command has exited with an error of its own, and not through a signal. */
+        private boolean hasFailed() {
+            return process.exitValue() != 0 && process.exitValue() < SIGNAL_EXIT_MIN;
         }
 
         /** A command may wait for a server for a long time before it prints anything. */
@@ -172,7 +178,17 @@ record Terminal(
     }
 
     private Command.Exit type(Line line) throws IOException, InterruptedException {
-        Command.Exit exit = slip.isPresent() ? slip.get().type(line) : line.enter().await();
+        Duration typed = context.now();
+        var entered = new ArrayList<Running>();
+        Line recorded =
+                () -> {
+                    entered.add(line.enter());
+                    return entered.getLast();
+                };
+        Command.Exit exit = slip.isPresent() ? slip.get().type(recorded) : recorded.enter().await();
+        if (entered.stream().allMatch(Running::hasFailed)) {
+            context.cancelBegin(typed);
+        }
         // A wrong command line or a stack trace is no refusal.
         if (exit.code() == 2 || exit.output().contains("\n\tat picocli.")) {
             throw new ScenarioFailure(exit.name() + " failed: " + exit.output());
