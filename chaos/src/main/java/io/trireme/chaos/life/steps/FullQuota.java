@@ -4,6 +4,7 @@ import io.trireme.chaos.life.Step;
 import io.trireme.chaos.life.StepContext;
 import io.trireme.chaos.life.plan.StepType;
 import io.trireme.chaos.life.plan.StepTypes;
+import io.trireme.chaos.scenario.ScenarioFailure;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -18,6 +19,7 @@ record FullQuota(Site site) implements Step {
     private static final String PATH = "/api/v1/namespaces/" + NAMESPACE + "/configmaps";
     private static final int OBJECT_BYTES = 900_000;
     private static final int EARLY_OBJECTS = 14;
+    private static final int OBJECTS_MAX = 50;
     private static final int INSUFFICIENT_STORAGE = 507;
 
     @Override
@@ -56,7 +58,10 @@ record FullQuota(Site site) implements Step {
                         409,
                         INSUFFICIENT_STORAGE);
         int bytes = OBJECT_BYTES;
-        while (bytes > 0) {
+        for (int objects = 0; bytes > 0; objects++) {
+            if (objects == OBJECTS_MAX && bytes == OBJECT_BYTES) {
+                throw new ScenarioFailure("the store takes writes far beyond " + SETTING);
+            }
             if (!fits(bytes)) {
                 bytes /= 8;
             }
