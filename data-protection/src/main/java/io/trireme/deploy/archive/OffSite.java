@@ -111,6 +111,18 @@ final class OffSite implements AutoCloseable {
         }
     }
 
+    /**
+     * Deletes the markers of jumps to changes that never arrived. They would misdate the next ones.
+     */
+    void deleteUnusedJumps() throws IOException {
+        Catalog known = catalog();
+        for (ArchiveFile marker : known.all(ArchiveFile.Kind.JUMP)) {
+            if (marker.after() >= known.lastRevision()) {
+                delete(marker);
+            }
+        }
+    }
+
     void mark(ArchiveFile marker, RecoveryKey key) throws IOException {
         upload(marker, key, InputStream::nullInputStream);
     }

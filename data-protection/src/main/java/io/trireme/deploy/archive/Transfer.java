@@ -227,6 +227,8 @@ final class Transfer {
         Optional<ClockJump> jump = ClockJump.find(end, next);
         if (jump.isPresent()) {
             remote.mark(jump.get().marker(), key);
+        } else {
+            remote.deleteUnusedJumps();
         }
     }
 

@@ -279,4 +279,29 @@ final class ForkTest {
             assertEquals("three", site.restore(between, second.key()));
         }
     }
+
+    @Test
+    void jumpOfAnUploadThatFailedDoesNotMisdateLaterChanges()
+            throws IOException, InterruptedException {
+        try (var server = site.server("a", store).start()) {
+            TestSite.upload(server, "before");
+            server.stop();
+            var end = site.stretches().getLast();
+            var jump =
+                    new ClockJump(
+                            end.lastRevision(),
+                            end.lastTime(),
+                            end.lastTime().plus(Duration.ofHours(2)));
+            Files.createFile(
+                    directories().getFirst().resolve(jump.marker().name() + SealedFile.SUFFIX));
+
+            TestSite.upload(server.start(), "after");
+
+            assertEquals(
+                    "after",
+                    site.restore(
+                            new RestoreTarget.AtTime(site.stretches().getLast().lastTime()),
+                            server.key()));
+        }
+    }
 }
