@@ -18,6 +18,8 @@ import java.util.Set;
  */
 record Continuity(Timeline timeline, LocalArchive files, Sealer sealer) {
 
+    static final Set<Relation> LEFT =
+            Set.of(Relation.ROLLED_BACK, Relation.FORKED, Relation.REPLACED);
     static final String ROLLED_BACK =
             "the store is older than its archive, as on a machine that was reverted or cloned";
 
@@ -86,17 +88,17 @@ record Continuity(Timeline timeline, LocalArchive files, Sealer sealer) {
     }
 
     /**
-     * Whether an archive ends with a history of this cluster that the store has left. An empty
-     * store has left none.
+     * How the store has left the history with which an archive ends, if it has. An empty store has
+     * left none.
      */
-    boolean hasLeft(ArchiveSource source, Catalog catalog) throws IOException {
+    Optional<Relation> findDeparture(ArchiveSource source, Catalog catalog) throws IOException {
         Optional<ArchiveFile> end = catalog.findEnd();
-        return end.isPresent()
-                && timeline.store().history().current().entries() > 0
-                && Link.find(source, end.get(), sealer.knownKeys())
-                        .map(link -> compare(link.position()))
-                        .filter(Set.of(Relation.ROLLED_BACK, Relation.FORKED)::contains)
-                        .isPresent();
+        if (end.isEmpty() || timeline.store().history().current().entries() == 0) {
+            return Optional.empty();
+        }
+        return Link.find(source, end.get(), sealer.knownKeys())
+                .map(link -> compare(link.position()))
+                .filter(LEFT::contains);
     }
 
     /** A full backup that starts a chain has no segment that vouches for it. */

@@ -2,7 +2,6 @@ package io.trireme.deploy.archive;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.trireme.api.timeline.Relation;
 import io.trireme.deploy.config.ArchiveUrl;
 
 import org.slf4j.Logger;
@@ -15,7 +14,6 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -139,8 +137,8 @@ final class ForkGuard {
         Path parent = files.directory().getParent();
         for (String name : new DirectoryStorage(parent).directories()) {
             if (name.matches("trireme-" + Pattern.quote(server) + "-[0-9a-f]{8}-archive(-[0-9]+)?")
-                    && Set.of(Relation.ROLLED_BACK, Relation.FORKED, Relation.REPLACED)
-                            .contains(continuity.compare(positionIn(parent.resolve(name))))) {
+                    && Continuity.LEFT.contains(
+                            continuity.compare(positionIn(parent.resolve(name))))) {
                 try (var source =
                         ArchiveSource.at(new ArchiveUrl.Directory(parent.resolve(name)))) {
                     found.put(name, source.newestChain().lastRevision());

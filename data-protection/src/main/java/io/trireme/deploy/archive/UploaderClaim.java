@@ -2,6 +2,7 @@ package io.trireme.deploy.archive;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.api.timeline.Relation;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.store.Consistency;
 import io.trireme.store.KeyValue;
@@ -21,8 +22,9 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -41,6 +43,8 @@ record UploaderClaim(String clusterId, String directory, Optional<Origin> origin
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT)
                     .withZone(ZoneOffset.UTC);
+
+    private record Former(String directory, long lastRevision, Relation relation) {}
 
     /** Takes the claim from whoever has it; empty if another server was faster. */
     static Optional<UploaderClaim> take(
@@ -69,10 +73,11 @@ record UploaderClaim(String clusterId, String directory, Optional<Origin> origin
                 predecessors.put(old.directory, catalog.lastRevision());
             }
         }
-        Map<String, Long> forgotten = forgottenArchives(url, continuity);
-        forgotten.forEach(predecessors::putIfAbsent);
-        if (fork.isEmpty() && !forgotten.isEmpty()) {
-            fork = Optional.of(Continuity.ROLLED_BACK);
+        for (Former former : formerArchives(url, continuity)) {
+            predecessors.putIfAbsent(former.directory, former.lastRevision);
+            if (fork.isEmpty() && former.relation != Relation.REPLACED) {
+                fork = Optional.of(Continuity.ROLLED_BACK);
+            }
         }
         var origin =
                 new Origin(
@@ -93,20 +98,23 @@ record UploaderClaim(String clusterId, String directory, Optional<Origin> origin
     }
 
     /**
-     * A revert also takes back the claims since its snapshot, so only the bucket knows their
-     * directories. Returns the last revision of each.
+     * A revert or a restore also takes back later claims, so only the bucket knows their
+     * directories.
      */
-    private static Map<String, Long> forgottenArchives(ArchiveUrl url, Continuity continuity)
+    private static List<Former> formerArchives(ArchiveUrl url, Continuity continuity)
             throws IOException {
-        var found = new TreeMap<String, Long>();
+        var found = new ArrayList<Former>();
         try (var parent = Storage.open(url)) {
             for (String name :
                     parent.directories().stream().filter(one -> one.matches(DIRECTORY)).toList()) {
                 try (var source = ArchiveSource.offSite(url.resolve(name))) {
                     Catalog catalog = source.newestChain();
-                    if (continuity.hasLeft(source, catalog)) {
-                        found.put(name, catalog.lastRevision());
-                    }
+                    continuity
+                            .findDeparture(source, catalog)
+                            .ifPresent(
+                                    how ->
+                                            found.add(
+                                                    new Former(name, catalog.lastRevision(), how)));
                 } catch (IOException e) {
                     // Another cluster's files must not stop the uploads.
                     log.atWarn()

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.trireme.store.AnswerSpace;
 import io.trireme.store.Bytes;
+import io.trireme.store.HistoryPoint;
 import io.trireme.store.Store;
+import io.trireme.store.StoreHistory;
 import io.trireme.store.Transaction;
 import io.trireme.store.TransactionOutcome;
 import io.trireme.store.memory.ForwardingStore;
@@ -302,6 +304,45 @@ final class ForkTest {
                     site.restore(
                             new RestoreTarget.AtTime(site.stretches().getLast().lastTime()),
                             server.key()));
+        }
+    }
+
+    @Test
+    void clusterRestoredToBeforeTheFirstUploadSucceedsItsAncestor()
+            throws IOException, InterruptedException {
+        store.commit(Transaction.put(Bytes.utf8("/k"), Bytes.utf8("common")));
+        Store early = store.snapshot();
+        var restored =
+                new ForwardingStore(early) {
+                    @Override
+                    public StoreHistory history() {
+                        return new StoreHistory() {
+                            @Override
+                            public HistoryPoint current() {
+                                return early.history().current();
+                            }
+
+                            @Override
+                            public HistoryPoint.Match match(HistoryPoint point) {
+                                return early.history().match(point);
+                            }
+
+                            @Override
+                            public List<String> ancestors() {
+                                return List.of("memory");
+                            }
+                        };
+                    }
+                };
+        try (var server = site.server("a", store).start()) {
+            TestSite.upload(server, "ancestor");
+        }
+
+        try (var server = site.server("b", restored, "--cluster-id=restored").start()) {
+            TestSite.upload(server, "restored");
+
+            assertEquals("restored", site.restore(TestSite.LATEST, server.key()));
+            assertEquals("", server.warnings());
         }
     }
 }
