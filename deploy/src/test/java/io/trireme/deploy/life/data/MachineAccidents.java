@@ -91,8 +91,7 @@ public final class MachineAccidents implements Feature {
         }
         DiskSteps.excuse(world, context);
         if (majority) {
-            world.feature(Manual.class).abandon("revert");
-            world.feature(Manual.class).allow(Manual.Remedy.RECOVER);
+            world.feature(Manual.class).revertMajority();
         }
         context.begin();
         context.hold();

@@ -36,6 +36,7 @@ public final class Manual implements Feature {
     private final Commands commands;
     private Remedy allowed = Remedy.NONE;
     private Optional<Duration> waitingSince = Optional.empty();
+    private boolean revived;
     private Duration roundStart = Duration.ZERO;
 
     public Manual(World world) {
@@ -54,6 +55,16 @@ public final class Manual implements Feature {
     /** Notes that a step has abandoned the history since the round began. */
     void abandon(String step) {
         world.observe(new Observation.PossibleLoss(step, roundStart, world.now()));
+    }
+
+    /**
+     * A reverted majority can revive a replaced cluster, which takes writes until it reaches its
+     * successor.
+     */
+    void revertMajority() {
+        abandon("revert");
+        allow(Remedy.RECOVER);
+        revived = true;
     }
 
     /** A restored cluster has higher revisions than the one that it replaces. */
@@ -81,6 +92,10 @@ public final class Manual implements Feature {
         for (Machine machine : world.members()) {
             String failure = machine.serverUnit().findFailure().map(Throwable::toString).orElse("");
             if (failure.contains("may be the last copy of acknowledged writes")) {
+                world.observe(new Observation.LossReport(world.now(), failure));
+            }
+            if (revived && failure.contains("was replaced by a recovery or restore")) {
+                abandon("revert");
                 world.observe(new Observation.LossReport(world.now(), failure));
             }
             Optional<ServerProcess> leader = findLeader();
@@ -174,5 +189,6 @@ public final class Manual implements Feature {
         allowed = Remedy.NONE;
         waitingSince = Optional.empty();
         roundStart = world.now();
+        revived = false;
     }
 }
