@@ -56,10 +56,10 @@ record Upgrade(Site site, StepType type, LifeCluster.Options options) implements
     @Override
     public void run(StepContext context) throws IOException, InterruptedException {
         var operations = Operations.ofStep(site, context);
-        if (hasHeadStart(context)) {
-            context.begin();
-        } else {
+        if (!hasHeadStart(context)) {
             operations.start(APPLY, build());
+        } else if (type.equals(StepTypes.UPGRADE)) {
+            context.begin();
         }
         if (type.equals(StepTypes.UPGRADE_ABORT)) {
             operations.follow(_ -> runsNewBuild());
