@@ -82,6 +82,7 @@ final class AgentLoss implements Step {
         context.log("SIG" + signal + " to the agent of " + node);
         try (var _ = signal.equals("STOP") ? pause(agent) : agent.stop(signal)) {
             context.begin();
+            // An agent that has announced its stop keeps its pods for longer than this.
             Retries.attempt(
                     context,
                     Duration.ofSeconds(45),

@@ -34,7 +34,7 @@ record Upgrade(Site site, StepType type, LifeCluster.Options options) implements
      */
     @Override
     public void prepare(StepContext context) throws IOException, InterruptedException {
-        if (hasHeadStart(context)) {
+        if (hasHeadStart(context) && !isInstalled()) {
             var operations = new Operations(site, site.terminal(context));
             Retries.require(() -> Terminal.requireSuccess(operations.start(APPLY, build())));
             operations.follow(_ -> runsNewBuild());
@@ -48,6 +48,9 @@ record Upgrade(Site site, StepType type, LifeCluster.Options options) implements
                         List.of(
                                 StepTypes.COMMAND_INTERRUPTED,
                                 StepTypes.COMMAND_TWICE,
+                                StepTypes.DISK_DAMAGED,
+                                StepTypes.DISK_MISSING,
+                                StepTypes.QUOTA_FULL,
                                 StepTypes.REVERT,
                                 StepTypes.CLONE))
                 && context.planned().choose(List.of(true, true, false));
@@ -55,6 +58,10 @@ record Upgrade(Site site, StepType type, LifeCluster.Options options) implements
 
     @Override
     public void run(StepContext context) throws IOException, InterruptedException {
+        if (isInstalled()) {
+            context.log("the build is installed already");
+            return;
+        }
         var operations = Operations.ofStep(site, context);
         if (!hasHeadStart(context)) {
             operations.start(APPLY, build());
@@ -69,6 +76,14 @@ record Upgrade(Site site, StepType type, LifeCluster.Options options) implements
                     () -> {
                         if (site.api().findActiveOperation().isPresent()) {
                             operations.terminal().require("operation abort");
+                            site.chores()
+                                    .add(
+                                            () ->
+                                                    Retries.expect(
+                                                            Site.mayLoseWrites(context)
+                                                                    || !runsNewBuild(),
+                                                            "the abort has left the builds "
+                                                                    + builds()));
                         }
                     });
         }
@@ -84,6 +99,11 @@ record Upgrade(Site site, StepType type, LifeCluster.Options options) implements
         if (type.equals(StepTypes.UPGRADE) && !runsNewBuild()) {
             new Operations(site, site.terminal(context)).complete(APPLY, build());
         }
+    }
+
+    /** An abort may have come too late. */
+    private boolean isInstalled() throws IOException {
+        return site.cluster().launcher().script().startsWith(site.cluster().directory());
     }
 
     private String build() {
