@@ -19,6 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -49,7 +50,7 @@ final class ClusterObserver implements AutoCloseable {
     private Optional<AutoCloseable> subscription = Optional.empty();
 
     /** The resource versions of the Leases when they were last read. Guarded by this. */
-    private List<Optional<String>> leaseVersions = List.of();
+    private Map<String, Revision> leaseVersions = Map.of();
 
     /**
      * @param onChange runs when a view may have a new outline; it must not block
@@ -90,7 +91,12 @@ final class ClusterObserver implements AutoCloseable {
             leases.retain(present.keySet());
             present.forEach(
                     (role, lease) -> {
-                        if (leases.observe(role, lease, clock.instant(), System.nanoTime())) {
+                        if (leases.observe(
+                                role,
+                                lease,
+                                versions.getOrDefault(role, Revision.ZERO),
+                                clock.instant(),
+                                System.nanoTime())) {
                             onChange.run();
                         }
                     });

@@ -6,13 +6,13 @@ import io.trireme.api.GroupResource;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.election.Leadership;
 import io.trireme.election.TakeoverCause;
+import io.trireme.store.Revision;
 
 import tools.jackson.databind.JsonNode;
 
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -91,11 +91,18 @@ public final class ElectedLeases {
         return leases.values();
     }
 
-    /** Their resource versions, which are cheap to read. */
-    List<Optional<String>> versions() {
-        return NAME_BY_ROLE.values().stream()
-                .map(name -> objects.findVersion(LEASES, NAMESPACE, name))
-                .toList();
+    /** The revisions of their last changes by role, which are cheap to read. */
+    Map<String, Revision> versions() {
+        var found = new TreeMap<String, Revision>();
+        NAME_BY_ROLE.forEach(
+                (role, name) ->
+                        objects.findVersion(LEASES, NAMESPACE, name)
+                                .ifPresent(
+                                        version ->
+                                                found.put(
+                                                        role,
+                                                        new Revision(Long.parseLong(version)))));
+        return found;
     }
 
     /** By role; without those that nobody has led yet. */

@@ -23,20 +23,29 @@ final class LeaseTracker {
     private final Instant started;
     private final Map<String, Sighting> sightings = new ConcurrentSkipListMap<>();
 
-    private record Sighting(Elected lease, long nanos, Optional<Handover> handover) {}
+    private record Sighting(
+            Elected lease, Revision version, long nanos, Optional<Handover> handover) {
+        /**
+         * Leases come from a cache. The store may be ahead of it, and have a later holder's token.
+         */
+        boolean covers(Revision token) {
+            return token.value() <= version.value();
+        }
+    }
 
     LeaseTracker(Instant started) {
         this.started = started;
     }
 
     /** Records a Lease's state, and returns whether a term began or ended. One caller at a time. */
-    boolean observe(String role, Elected lease, Instant now, long nanos) {
+    boolean observe(String role, Elected lease, Revision version, Instant now, long nanos) {
         Sighting before = sightings.get(role);
         if (before == null) {
-            sightings.put(role, first(lease, now, nanos));
+            sightings.put(role, first(lease, version, now, nanos));
             return true;
         }
         if (before.lease().equals(lease)) {
+            sightings.put(role, new Sighting(lease, version, before.nanos(), before.handover()));
             return false;
         }
         boolean sameTerm =
@@ -46,6 +55,7 @@ final class LeaseTracker {
                 role,
                 new Sighting(
                         lease,
+                        version,
                         nanos,
                         sameTerm
                                 ? before.handover()
@@ -58,7 +68,7 @@ final class LeaseTracker {
         sightings.keySet().retainAll(roles);
     }
 
-    private Sighting first(Elected lease, Instant now, long nanos) {
+    private Sighting first(Elected lease, Revision version, Instant now, long nanos) {
         long ageMillis =
                 Times.parse(lease.renewed())
                         .map(renewed -> Duration.between(renewed, now).toSeconds())
@@ -69,6 +79,7 @@ final class LeaseTracker {
                         && Times.parse(lease.since()).filter(started::isBefore).isPresent();
         return new Sighting(
                 lease,
+                version,
                 nanos - Duration.ofMillis(ageMillis).toNanos(),
                 created
                         ? Optional.of(
@@ -111,7 +122,7 @@ final class LeaseTracker {
                             return new LeaseView(
                                     entry.getKey(),
                                     one.lease(),
-                                    tokens.apply(one.lease().name()),
+                                    tokens.apply(one.lease().name()).filter(one::covers),
                                     Duration.ofNanos(Math.max(0, nanos - one.nanos())),
                                     one.handover());
                         })

@@ -19,6 +19,7 @@ import io.trireme.deploy.status.ServerReport.Backups;
 import io.trireme.deploy.status.ServerReport.Certificates;
 import io.trireme.deploy.status.ServerView.Contact;
 import io.trireme.store.ClusterVersion;
+import io.trireme.store.Revision;
 import io.trireme.store.StoreSpace;
 
 import org.junit.jupiter.api.Test;
@@ -122,7 +123,8 @@ final class ClusterDocumentsTest {
                         "2020-01-01T00:00:00Z",
                         Duration.ofSeconds(8),
                         4);
-        assertFalse(cluster.leases.observe("scheduler", skewed, TestView.START, 0));
+        assertFalse(
+                cluster.leases.observe("scheduler", skewed, new Revision(50), TestView.START, 0));
 
         cluster.pass(8_000);
         assertEquals("8.0 false", fields(document().at("/leaders/1"), "ageSeconds", "lapsed"));
@@ -140,7 +142,7 @@ final class ClusterDocumentsTest {
                         "2026-12-01T09:00:30Z",
                         Duration.ofSeconds(8),
                         4);
-        assertTrue(cluster.leases.observe("scheduler", old, TestView.START, 0));
+        assertTrue(cluster.leases.observe("scheduler", old, new Revision(50), TestView.START, 0));
 
         assertEquals(
                 "old null 3600.0 true",
@@ -590,5 +592,15 @@ final class ClusterDocumentsTest {
         } else if (value.isNull()) {
             assertTrue(schema.path("nullable").asBoolean(false), schema::toString);
         }
+    }
+
+    @Test
+    void holderInALaggingCacheDoesNotGetItsSuccessorsToken() {
+        cluster.lease("s1", 0);
+        var own = Optional.of(new Revision(50));
+        var later = Optional.of(new Revision(51));
+
+        assertEquals(own, cluster.leases.views(_ -> own, 0).getFirst().token());
+        assertEquals(Optional.empty(), cluster.leases.views(_ -> later, 0).getFirst().token());
     }
 }

@@ -119,7 +119,7 @@ final class TestView {
                         Duration.ofSeconds(8),
                         4,
                         cause);
-        var _ = leases.observe(leaseRole, lease, now, elapsed.toNanos());
+        var _ = leases.observe(leaseRole, lease, new Revision(50), now, elapsed.toNanos());
     }
 
     void pass(long millis) {
