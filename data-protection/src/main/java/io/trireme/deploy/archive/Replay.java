@@ -297,13 +297,15 @@ public final class Replay {
         // A server that has lagged dates changes too late, so their first upload counts.
         Catalog.Chain chain =
                 catalog.findChain(earlier)
+                        .or(() -> catalog.findChain(full -> isFollowedBy(full, earlier)))
                         .map(catalog::withOverlapped)
                         .map(
                                 found ->
                                         found.until(
                                                 file ->
                                                         file.last() >= period.last()
-                                                                || !earlier.test(file)))
+                                                                || (file.isSegment()
+                                                                        && !earlier.test(file))))
                         .filter(
                                 found ->
                                         found.end().last() > period.after()
@@ -321,6 +323,11 @@ public final class Replay {
                 segments.size() > 1 ? segments.get(segments.size() - 2) : chain.full();
         Instant since = previous.last() > period.after() ? previous.time() : period.from();
         return Math.max(previous.last(), newReplay().lastRevisionAt(chain.end(), since, time));
+    }
+
+    /** A full backup may be dated up to two minutes after the changes that follow it. */
+    private boolean isFollowedBy(ArchiveFile full, Predicate<ArchiveFile> earlier) {
+        return catalog.segmentsAfter(full.last()).stream().limit(1).anyMatch(earlier);
     }
 
     /** Names the nearest point before the one asked for, or else the first after it. */

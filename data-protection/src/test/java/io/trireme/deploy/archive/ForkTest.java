@@ -346,4 +346,20 @@ final class ForkTest {
             assertEquals("", server.warnings());
         }
     }
+
+    @Test
+    void changesAfterAFullBackupWithALaterTimeAreRestoredByTime()
+            throws IOException, InterruptedException {
+        try (var server = site.server("a", store)) {
+            try (var fast = new TestArchive(site.root().resolve("a"), store)) {
+                fast.ahead = Duration.ofSeconds(100);
+                fast.start();
+            }
+            TestSite.upload(server.start(), "wanted");
+            Instant time = site.stretches().getLast().lastTime();
+            TestSite.upload(server, "later");
+
+            assertEquals("wanted", site.restore(new RestoreTarget.AtTime(time), server.key()));
+        }
+    }
 }
