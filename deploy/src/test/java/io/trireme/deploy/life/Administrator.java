@@ -2,6 +2,7 @@ package io.trireme.deploy.life;
 
 import io.trireme.chaos.life.Step;
 import io.trireme.chaos.life.StepContext;
+import io.trireme.chaos.life.check.Observation;
 import io.trireme.chaos.life.plan.StepTypes;
 import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.admin.ClientErrorException;
@@ -17,11 +18,13 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 
 import javax.net.ssl.SSLContext;
 
@@ -31,6 +34,7 @@ public final class Administrator implements Feature {
 
     private final World world;
     private final Hardware computer;
+    private final List<BooleanSupplier> requestsDone = new ArrayList<>();
     private Optional<StepContext> interruption = Optional.empty();
     private Optional<StepContext> repetition = Optional.empty();
 
@@ -52,6 +56,18 @@ public final class Administrator implements Feature {
                         context -> repetition = Optional.of(context),
                         this::awaitCommands,
                         _ -> repetition = Optional.empty()));
+    }
+
+    /** A request outlives a command that is interrupted, and may still start an operation. */
+    void track(BooleanSupplier done) {
+        requestsDone.add(done);
+    }
+
+    @Override
+    public List<Observation.OperationResult> results() {
+        requestsDone.removeIf(BooleanSupplier::getAsBoolean);
+        return List.of(
+                new Observation.OperationResult("a request", requestsDone.isEmpty(), Map.of()));
     }
 
     private void awaitCommands(StepContext context) throws InterruptedException {

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 import javax.net.ssl.SSLContext;
 
@@ -105,11 +106,12 @@ public record Https(List<URI> servers, Credential client) implements ApiTranspor
     private static ApiResponse send(ServerProcess server, ApiCall call)
             throws InterruptedException {
         var response = server.process().submit(() -> server.transport().call(call));
+        BooleanSupplier done = () -> response.isDone() || !server.process().isAlive();
         if (!call.readOnly()) {
+            World.current().administrator().track(done);
             SimulatedProcess.current().wrote(call.method() + " " + call.pathAndQuery());
         }
-        Scheduler.current()
-                .await(AdminClient.TIMEOUT, () -> response.isDone() || !server.process().isAlive());
+        Scheduler.current().await(AdminClient.TIMEOUT, done);
         if (!response.isDone() || !reaches(server.machine())) {
             throw ApiUnreachableException.outcomeUnknown("no response from " + server.name(), null);
         }

@@ -54,6 +54,7 @@ final class LifeSearchTest {
         System.out.printf(
                 "%d lives, %d rounds, %d of %d pairs%n",
                 seed - first, rounds, met.met().size(), Pair.among(types).size());
+        System.out.println("not met: " + met.missing(types));
         assertEquals(List.of(), failures, "the seeds that failed");
         if (Boolean.getBoolean("life.pairs")) {
             assertEquals(List.of(), met.missing(types), "the pairs that have not met");
