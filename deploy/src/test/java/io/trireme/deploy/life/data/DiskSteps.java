@@ -6,6 +6,7 @@ import com.google.common.io.MoreFiles;
 import io.trireme.chaos.life.Step;
 import io.trireme.chaos.life.StepContext;
 import io.trireme.chaos.life.plan.StepTypes;
+import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.life.Feature;
 import io.trireme.deploy.life.Machine;
 import io.trireme.deploy.life.ServerProcess;
@@ -162,7 +163,15 @@ public final class DiskSteps implements Feature {
                                 files(machine.dataDir().resolve("raft")))
                         .filter(one -> one.getFileName().toString().startsWith(prefix))
                         .findFirst();
-        if (file.isEmpty() || context.planned().variant() % 5 == 0) {
+        boolean wipes = file.isEmpty() || context.planned().variant() % 5 == 0;
+        // The manual says that a server which knows no peer cannot repair itself.
+        if ((wipes || prefix.equals("raft-meta.conf"))
+                && Commands.isInstalled(machine)
+                && ServerConfig.load(machine.files().serverConfig(), List.of()).members().size()
+                        == 1) {
+            world.feature(Manual.class).allow(Manual.Remedy.REJOIN);
+        }
+        if (wipes) {
             DataFolder.deleteTree(machine.dataDir());
         } else {
             byte[] bytes = Files.readAllBytes(file.get());
