@@ -55,6 +55,7 @@ final class NightlyScriptTest {
                         "scenarios passed",
                         "simulation passed",
                         "fuzz passed",
+                        "parsers passed",
                         "apply passed",
                         "add-ons passed",
                         "chaos FAILED",
@@ -64,7 +65,8 @@ final class NightlyScriptTest {
                         "systemd passed",
                         "upgrade passed",
                         "power-cuts passed",
-                        "random-faults passed"),
+                        "random-faults passed",
+                        "life FAILED"),
                 summary.stream()
                         .skip(1)
                         .map(line -> line.replaceFirst("^(\\S+) +(\\S+) .*", "$1 $2"))
