@@ -2,6 +2,7 @@ package io.trireme.chaos.life.run;
 
 import io.trireme.chaos.life.LifeCluster;
 import io.trireme.chaos.life.check.Observation.Usage;
+import io.trireme.chaos.targets.Directories;
 import io.trireme.client.ApiCall;
 
 import java.io.IOException;
@@ -111,10 +112,25 @@ final class IdleLevels {
                     .forEach(words -> values.put(words[0], (long) Double.parseDouble(words[1])));
         }
         try (var files = Files.walk(cluster.directory().resolve(server))) {
-            values.put(DISK, files.mapToLong(file -> file.toFile().length()).sum());
+            values.put(
+                    DISK,
+                    files.mapToLong(file -> file.toFile().length()).sum()
+                            - keptPackageBytes(server));
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
         return values;
+    }
+
+    /** A server keeps one package after an upgrade, for the workers that return later. */
+    private long keptPackageBytes(String server) throws IOException {
+        Path packages = cluster.directory().resolve(server).resolve("packages");
+        return Files.notExists(packages)
+                ? 0
+                : Directories.list(packages).stream()
+                        .filter(file -> !file.toString().endsWith(".part"))
+                        .mapToLong(file -> file.toFile().length())
+                        .max()
+                        .orElse(0);
     }
 }
