@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,7 @@ final class ForkGuard {
     /** The file has a fixed size and is overwritten, which costs the file system no metadata. */
     private static final int POSITION_BYTES = 600;
 
+    private final long createdNanos = System.nanoTime();
     private final String server;
     private final Continuity continuity;
     private final LocalArchive files;
@@ -48,7 +50,12 @@ final class ForkGuard {
     }
 
     Optional<String> findWarning() {
-        return origin.flatMap(own -> own.findWarning("the archive of " + server, clock.instant()));
+        return origin.flatMap(
+                own ->
+                        own.findWarning(
+                                "the archive of " + server,
+                                clock.instant(),
+                                Duration.ofNanos(System.nanoTime() - createdNanos)));
     }
 
     /** Lists the archive's files, or starts a new directory if the store does not continue them. */

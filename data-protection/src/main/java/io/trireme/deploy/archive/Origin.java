@@ -6,6 +6,7 @@ import tools.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
@@ -71,9 +72,15 @@ record Origin(
                                 : restored ? " after a restore or recovery" : "");
     }
 
-    /** The warning of a recent fork. */
-    Optional<String> findWarning(String archive, Instant now) {
-        return fork.isEmpty() || !ArchiveStatus.isRecent(time, now)
+    /**
+     * The warning of a recent fork. One that a wrong clock has dated in the future has no known
+     * age, so it is reported for a day after each start.
+     */
+    Optional<String> findWarning(String archive, Instant now, Duration uptime) {
+        boolean recent =
+                ArchiveStatus.isRecent(time, now)
+                        || (time.isAfter(now) && uptime.compareTo(ArchiveStatus.RECENT) < 0);
+        return fork.isEmpty() || !recent
                 ? Optional.empty()
                 : Optional.of(
                         "%s is a new one, %s. The former archive is kept, and may have writes that the cluster has lost; see `trireme backup list`"

@@ -31,6 +31,7 @@ final class Uploader implements AutoCloseable {
     private static final Duration LIST_INTERVAL = Duration.ofMinutes(10);
     private static final Duration EXPIRY_PAUSE = Duration.ofSeconds(10);
 
+    private final long createdNanos = System.nanoTime();
     private final ArchiveParts parts;
     private final Follower follower;
     private final Supplier<String> pauseReason;
@@ -139,7 +140,9 @@ final class Uploader implements AutoCloseable {
                 .flatMap(
                         origin ->
                                 origin.findWarning(
-                                        "the off-site archive", parts.clock().instant()));
+                                        "the off-site archive",
+                                        parts.clock().instant(),
+                                        Duration.ofNanos(System.nanoTime() - createdNanos)));
     }
 
     /** The URLs of the off-site archive's predecessors, which an operator may have deleted. */

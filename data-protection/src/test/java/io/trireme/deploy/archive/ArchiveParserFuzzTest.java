@@ -22,6 +22,7 @@ import io.trireme.store.memory.InMemoryStore;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +66,7 @@ final class ArchiveParserFuzzTest implements FuzzSuite {
                         input ->
                                 Origin.parse(input)
                                         .orElseThrow(() -> new DamagedFileException("origin"))
-                                        .findWarning("archive", Instant.EPOCH),
+                                        .findWarning("archive", Instant.EPOCH, Duration.ZERO),
                         damaged),
                 new FuzzTarget(
                         "archive-names",
