@@ -52,7 +52,7 @@ final class RoundRun {
     }
 
     /**
-     * @param whileRunning is told of each write while the steps run
+     * @param whileRunning receives each write while the steps run
      */
     List<Activity> run(BiConsumer<SimulatedProcess, String> whileRunning)
             throws IOException, InterruptedException {
