@@ -197,7 +197,7 @@ run_all_tests() {
 
 name_left_out() {
   local sources="*${quick:+Test}.java"
-  left_out "because the recordings of Kubernetes are not in the repository (docs/testing.md)" \
+  left_out "because the recordings of Kubernetes are not in the repository (docs/development/testing.md)" \
     'no recordings' . -maxdepth 4 -name 'TEST-*.xml' -newer "$results/build.log"
   if [[ $groups == *'!root'* ]]; then
     left_out "because namespaces, mounts and containers need root" '@Tag("root")' ./*/src/test -name "$sources"

@@ -1,7 +1,7 @@
 # A StatefulSet of one that moves when its node is lost. It appends its pod's uid and node to a file ten times a second.
 #   kubectl apply -f deploy/examples/stateful.yaml
 # The volume is the directory of a cluster of `trireme up --runtime containerd`, which all of its nodes share.
-# On real machines, use a claim of a CSI driver instead. See docs/stateful-failover.md.
+# On real machines, use a claim of a CSI driver instead. See docs/concepts/stateful-failover.md.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

@@ -53,7 +53,7 @@ lay_out() {
 add_manual() {
   local tree=$1
   mkdir "$tree/docs"
-  cp -r "$root"/docs/*.md "$root/docs/decisions" "$root/docs/images" "$tree/docs/"
+  cp -r "$root"/docs/. "$tree/docs/"
   "$tree/runtime/bin/java" -XX:TieredStopAtLevel=1 -cp "$tree/lib/*" io.trireme.deploy.PackageFiles "$tree/share"
 }
 

@@ -135,7 +135,7 @@ tests:
         eval_time: 1m
         exp_alerts:
           - exp_labels: {job: trireme, instance: bad, file: ca.crt, severity: ticket}
-            exp_annotations: {summary: "ca.crt of bad expires in 30s: see Renew certificates in docs/operations.md."}
+            exp_annotations: {summary: "ca.crt of bad expires in 30s: see Renew certificates in docs/tasks/operations.md."}
   - interval: 1m
     input_series:
       - {series: 'trireme_backup_last_success_timestamp_seconds{job="trireme",instance="bad"}', values: 0x60}
@@ -295,4 +295,4 @@ tests:
         eval_time: 5m
         exp_alerts:
           - exp_labels: {instance: bad, severity: ticket}
-            exp_annotations: {summary: "bad replaced its damaged or lost data. Check its log and disk: see Self-repair in docs/operations.md."}
+            exp_annotations: {summary: "bad replaced its damaged or lost data. Check its log and disk: see Self-repair in docs/tasks/operations.md."}

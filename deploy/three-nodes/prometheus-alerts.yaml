@@ -82,12 +82,12 @@ groups:
         expr: trireme_certificate_expiration_timestamp_seconds - time() < 21 * 86400
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.file }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}: see Renew certificates in docs/operations.md."
+          summary: "{{ $labels.file }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}: see Renew certificates in docs/tasks/operations.md."
       - alert: TriremeServerRepaired
         expr: time() - trireme_store_last_repair_timestamp_seconds < 86400 and trireme_store_last_repair_timestamp_seconds > 0
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.instance }} replaced its damaged or lost data. Check its log and disk: see Self-repair in docs/operations.md."
+          summary: "{{ $labels.instance }} replaced its damaged or lost data. Check its log and disk: see Self-repair in docs/tasks/operations.md."
       - alert: TriremeBackupMissing
         expr: time() - trireme_backup_last_success_timestamp_seconds > 2 * (trireme_backup_interval_seconds > 0)
         for: 30m

@@ -53,7 +53,7 @@ api-bind: 0.0.0.0:6443
 api-advertise: 192.0.2.11:6443
 
 # An unused address of the servers' subnet, which one ready server holds for the API. Must be equal on all servers.
-# The server then needs two capabilities (docs/load-balancers.md).
+# The server then needs two capabilities (docs/tasks/load-balancers.md).
 # api-virtual-ip: 192.0.2.10
 
 # Names and addresses that the server adds to its API certificate, if it has the CA's key.
@@ -85,7 +85,7 @@ etcd-bind: 127.0.0.1:2379
 # compacts old history. At 100% it rejects creates and updates (HTTP 507; the NOSPACE alarm in the etcd API) until
 # space is freed. Reads and deletes always work. The disk needs about three times the quota for the state, the
 # snapshot and the log. From 16MiB to 1048576GiB, or a number of bytes.
-# The heap also limits the number of objects: docs/limits.md explains how to size it.
+# The heap also limits the number of objects: docs/reference/limits.md explains how to size it.
 # quota-backend-bytes: 2GiB
 
 # How much history is kept for watches and paginated lists: by age (periodic) or by count (revision; then
@@ -183,14 +183,14 @@ etcd-bind: 127.0.0.1:2379
 # The keys below are named after kube-controller-manager's flags and must be equal on all servers.
 
 # The controllers to run: "*" enables all that are not listed, -NAME disables one. Default: all.
-# docs/kubernetes-compatibility.md lists them.
+# docs/reference/kubernetes-compatibility.md lists them.
 # controllers: ["*", -ttl-after-finished-controller]
 
-# With fast, a lost node's pods run elsewhere within 15 s instead of 6 minutes. Read docs/high-availability.md first.
+# With fast, a lost node's pods run elsewhere within 15 s instead of 6 minutes. Read docs/concepts/high-availability.md first.
 # node-failover: standard
 
 # With watchdog, a node resets itself if it can neither renew its Lease nor unmount the volumes of its fenced pods.
-# Read docs/stateful-failover.md first.
+# Read docs/concepts/stateful-failover.md first.
 # node-fence: off
 
 # A node that has not renewed its Lease for this long becomes NotReady and is tainted. The second key applies to
@@ -213,11 +213,11 @@ etcd-bind: 127.0.0.1:2379
 # horizontal-pod-autoscaler-cpu-initialization-period: 5m
 # horizontal-pod-autoscaler-initial-readiness-delay: 30s
 
-# Do not serve metrics.k8s.io, which kubectl top and autoscalers read. See docs/monitoring.md.
+# Do not serve metrics.k8s.io, which kubectl top and autoscalers read. See docs/tasks/monitoring.md.
 # disable-metrics-server: false
 
 # A KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1) with profiles, plugins and extenders.
-# See docs/scheduler.md.
+# See docs/reference/scheduler.md.
 # scheduler-config: /etc/trireme/scheduler.yaml
 
 # Run no built-in scheduler, so that a kube-scheduler of your own takes its place.

@@ -44,7 +44,10 @@ public final class WholeSystem {
         this.out = out;
     }
 
-    /** Measures and prints a table for docs/benchmarks.md; exit code 1 when a goal is missed. */
+    /**
+     * Measures and prints a table for docs/evidence/benchmarks.md; exit code 1 when a goal is
+     * missed.
+     */
     public static void main(String[] arguments) throws Exception {
         var counts = new TreeMap<String, Integer>();
         for (String argument : arguments) {

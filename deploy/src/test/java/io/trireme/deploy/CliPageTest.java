@@ -29,9 +29,11 @@ import java.util.function.BinaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Generates docs/cli.md from the commands, and parses the commands that any page shows. */
+/**
+ * Generates docs/reference/cli.md from the commands, and parses the commands that any page shows.
+ */
 final class CliPageTest {
-    private static final Path PAGE = Path.of("../docs/cli.md");
+    private static final Path PAGE = Path.of("../docs/reference/cli.md");
     private static final String MARKER = "<!-- The rest is written by CliPageTest. -->\n";
     private static final int SHARED_BY_MIN = 5;
     private static final String REWRITE =
@@ -55,7 +57,7 @@ final class CliPageTest {
 
         assertTrue(
                 Files.readString(PAGE).equals(expected),
-                "docs/cli.md is out of date; regenerate it with: " + REWRITE);
+                "docs/reference/cli.md is out of date; regenerate it with: " + REWRITE);
     }
 
     @Test

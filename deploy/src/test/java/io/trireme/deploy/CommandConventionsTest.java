@@ -30,8 +30,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The conventions of docs/cli.md, for all commands that the help shows. A command counts as one
- * that changes a cluster and has a result, unless a list below says otherwise.
+ * The conventions of docs/reference/cli.md, for all commands that the help shows. A command counts
+ * as one that changes a cluster and has a result, unless a list below says otherwise.
  */
 final class CommandConventionsTest {
     private static final Set<String> COMPONENTS =

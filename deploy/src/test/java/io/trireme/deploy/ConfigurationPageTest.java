@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** Compares the keys in docs/configuration.md with those that a server reads. */
+/** Compares the keys in docs/reference/configuration.md with those that a server reads. */
 final class ConfigurationPageTest {
     private static final Pattern KEY_ROW = Pattern.compile("(?m)^\\| `([a-z][a-z0-9-]*)` \\|");
 
@@ -24,7 +24,10 @@ final class ConfigurationPageTest {
         Set<String> missing = Surface.configurationKeys(Path.of(".."));
         missing.removeAll(documentedKeys());
 
-        assertEquals(Set.of(), missing, "add a table row for each key to docs/configuration.md");
+        assertEquals(
+                Set.of(),
+                missing,
+                "add a table row for each key to docs/reference/configuration.md");
     }
 
     @Test
@@ -32,7 +35,8 @@ final class ConfigurationPageTest {
         Set<String> unknown = documentedKeys();
         unknown.removeAll(Surface.configurationKeys(Path.of("..")));
 
-        assertEquals(Set.of(), unknown, "docs/configuration.md has keys that no server reads");
+        assertEquals(
+                Set.of(), unknown, "docs/reference/configuration.md has keys that no server reads");
     }
 
     @Test
@@ -44,7 +48,7 @@ final class ConfigurationPageTest {
     }
 
     private static Set<String> documentedKeys() throws IOException {
-        return KEY_ROW.matcher(Files.readString(Path.of("../docs/configuration.md")))
+        return KEY_ROW.matcher(Files.readString(Path.of("../docs/reference/configuration.md")))
                 .results()
                 .map(row -> row.group(1))
                 .collect(toCollection(TreeSet::new));

@@ -37,10 +37,10 @@ import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 
 /**
- * The steps of docs/install.md on one machine: {@code trireme pki} as that page has it, the files
- * that each machine gets and no others, its {@code server.yaml}, three processes of {@code trireme
- * server --config}, and the commands of an operator. Addresses are as there, each machine with its
- * own and the same ports on all, but of loopback.
+ * The steps of docs/getting-started/install.md on one machine: {@code trireme pki} as that page has
+ * it, the files that each machine gets and no others, its {@code server.yaml}, three processes of
+ * {@code trireme server --config}, and the commands of an operator. Addresses are as there, each
+ * machine with its own and the same ports on all, but of loopback.
  */
 final class ThreeNodesIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -202,7 +202,7 @@ final class ThreeNodesIT {
     }
 
     private void makeCertificates() throws IOException {
-        String page = Files.readString(Path.of("../docs/install.md"));
+        String page = Files.readString(Path.of("../docs/getting-started/install.md"));
         var command = Pattern.compile("/trireme (pki (?:.*\\\\\n)+.*)").matcher(page);
         assertTrue(command.find());
         String text = command.group(1).replace("\\\n", " ");

@@ -20,11 +20,11 @@ import java.util.List;
 
 /**
  * Replays what was recorded from a real Kubernetes server and holds the answers against each other.
- * The recordings are outside the repository (see docs/testing.md); without them it is skipped. What
- * differs is listed with its reason in {@code known-differences/}; {@code -Dreplay.show=crud} (or
- * {@code all}) prints the differences, {@code -Dgolden.rewrite} takes out of the lists what became
- * equal and rewrites docs/conformance.md. One topic goes over a socket, the others do with {@code
- * -Dreplay.wire}.
+ * The recordings are outside the repository (see docs/development/testing.md); without them it is
+ * skipped. What differs is listed with its reason in {@code known-differences/}; {@code
+ * -Dreplay.show=crud} (or {@code all}) prints the differences, {@code -Dgolden.rewrite} takes out
+ * of the lists what became equal and rewrites docs/evidence/tested.md. One topic goes over a
+ * socket, the others do with {@code -Dreplay.wire}.
  */
 final class TranscriptReplayTest {
     /** Most of it is about HTTP. */

@@ -1,4 +1,4 @@
-# The differences that the comparison accepts. docs/kubernetes-compatibility.md lists those that users can notice.
+# The differences that the comparison accepts. docs/reference/kubernetes-compatibility.md lists those that users can notice.
 
 # For requests whose path matches, the matches of "remove" are cut from the findings of both servers.
 masked:

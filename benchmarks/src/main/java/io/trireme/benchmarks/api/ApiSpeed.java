@@ -55,7 +55,7 @@ public final class ApiSpeed {
         this.out = out;
     }
 
-    /** Measures and prints rows for docs/benchmarks.md. */
+    /** Measures and prints rows for docs/evidence/benchmarks.md. */
     public static void main(String[] arguments) throws Exception {
         var given =
                 Arguments.parse(

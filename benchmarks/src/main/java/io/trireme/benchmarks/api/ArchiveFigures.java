@@ -33,7 +33,7 @@ public final class ArchiveFigures {
 
     private ArchiveFigures() {}
 
-    /** Measures and prints rows for docs/benchmarks.md. */
+    /** Measures and prints rows for docs/evidence/benchmarks.md. */
     public static void main(String[] arguments) throws Exception {
         var given =
                 Arguments.parse(

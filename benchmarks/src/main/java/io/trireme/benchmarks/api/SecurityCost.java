@@ -47,7 +47,7 @@ public final class SecurityCost {
         this.given = given;
     }
 
-    /** Measures and prints rows for docs/benchmarks.md. */
+    /** Measures and prints rows for docs/evidence/benchmarks.md. */
     public static void main(String[] arguments) throws Exception {
         var given =
                 Arguments.parse(arguments, Map.of("rounds", "9", "seconds", "1", "warmup", "15"));

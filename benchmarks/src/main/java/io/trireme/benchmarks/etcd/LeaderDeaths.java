@@ -15,9 +15,9 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * How long writes are out after {@code kill -9} of the Raft leader, of etcd with its default
- * timeouts and of Trireme's store; prints a table for docs/benchmarks.md, and the exit code is 1
- * when a goal is missed. Arguments: {@code kills=} of each (50), {@code of=} (both), {@code
- * folder=}. They take turns, with {@value #BLOCK} kills of fresh members each.
+ * timeouts and of Trireme's store; prints a table for docs/evidence/benchmarks.md, and the exit
+ * code is 1 when a goal is missed. Arguments: {@code kills=} of each (50), {@code of=} (both),
+ * {@code folder=}. They take turns, with {@value #BLOCK} kills of fresh members each.
  */
 public final class LeaderDeaths {
     private static final int BLOCK = 10;

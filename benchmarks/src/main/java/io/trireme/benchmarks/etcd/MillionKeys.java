@@ -12,9 +12,10 @@ import java.util.Map;
 
 /**
  * Memory, disk, restart, snapshot, install and compaction with many keys of 1 KiB, of etcd and then
- * of Trireme's store, and what those do to a put; prints a table for docs/benchmarks.md, and the
- * exit code is 1 when a goal is missed. Arguments: {@code keys=} (1000000), {@code settle=} seconds
- * of rest (60), {@code of=} which of the two ({@value SystemUnderTest#ALL}), {@code folder=}.
+ * of Trireme's store, and what those do to a put; prints a table for docs/evidence/benchmarks.md,
+ * and the exit code is 1 when a goal is missed. Arguments: {@code keys=} (1000000), {@code settle=}
+ * seconds of rest (60), {@code of=} which of the two ({@value SystemUnderTest#ALL}), {@code
+ * folder=}.
  */
 public final class MillionKeys {
     private MillionKeys() {}

@@ -14,11 +14,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Measures etcd and Trireme's store in alternating runs and prints a table for docs/benchmarks.md;
- * exit code 1 when a goal is missed. Arguments, all optional: {@code runs=} of each (5), {@code
- * seconds=} of each phase (10), {@code warmup=} seconds of load before the first (180), {@code of=}
- * which of the two ({@value SystemUnderTest#ALL}), {@code phases=} which calls ({@value
- * Phase#ALL}), {@code folder=} on the disk to measure (the temporary one).
+ * Measures etcd and Trireme's store in alternating runs and prints a table for
+ * docs/evidence/benchmarks.md; exit code 1 when a goal is missed. Arguments, all optional: {@code
+ * runs=} of each (5), {@code seconds=} of each phase (10), {@code warmup=} seconds of load before
+ * the first (180), {@code of=} which of the two ({@value SystemUnderTest#ALL}), {@code phases=}
+ * which calls ({@value Phase#ALL}), {@code folder=} on the disk to measure (the temporary one).
  */
 public final class SideBySide {
     private final PrintStream out;

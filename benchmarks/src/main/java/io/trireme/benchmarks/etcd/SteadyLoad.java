@@ -17,10 +17,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Trireme's store alone under full load: the leader must stay. Prints a row for docs/benchmarks.md,
- * and the exit code is 1 when there was an election. Arguments: {@code minutes=} (60), {@code
- * clients=} (64), {@code quota-mib=} (2048, the store's default, so that history is given up on the
- * way), {@code folder=}.
+ * Trireme's store alone under full load: the leader must stay. Prints a row for
+ * docs/evidence/benchmarks.md, and the exit code is 1 when there was an election. Arguments: {@code
+ * minutes=} (60), {@code clients=} (64), {@code quota-mib=} (2048, the store's default, so that
+ * history is given up on the way), {@code folder=}.
  */
 public final class SteadyLoad {
     private static final int KEYS = 10_000;

@@ -28,7 +28,7 @@ public final class Soak {
     private static final Map<String, Integer> DIRECTORY_LIMITS =
             Map.of("data", 3 * 2048, "audit", 5 * 50, "backups", 4096);
 
-    /** What a server may need beside its heap, according to docs/limits.md. */
+    /** What a server may need beside its heap, according to docs/reference/limits.md. */
     private static final int BESIDE_HEAP_MIB = 500;
 
     private static final Pattern HEAP_MAX = Pattern.compile("-Xmx(\\d+)([mMgG])");

@@ -16,10 +16,10 @@ import java.util.Map;
 
 /**
  * From the loss of the server that leads the controllers to its successor's first write, on three
- * real servers; prints a table and histograms for docs/benchmarks.md, and the exit code is 1 when a
- * goal is missed. Arguments: {@code kills=} (50), {@code stops=} (20), {@code pauses=} (10); 0
- * leaves one out. {@code settle=} seconds of work before each loss (0: the server that was lost
- * last has only just started).
+ * real servers; prints a table and histograms for docs/evidence/benchmarks.md, and the exit code is
+ * 1 when a goal is missed. Arguments: {@code kills=} (50), {@code stops=} (20), {@code pauses=}
+ * (10); 0 leaves one out. {@code settle=} seconds of work before each loss (0: the server that was
+ * lost last has only just started).
  */
 public final class Takeovers {
     private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -24,7 +24,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
 
-/** The commands of docs/install.md on three empty machines. Each test builds on the one before. */
+/**
+ * The commands of docs/getting-started/install.md on three empty machines. Each test builds on the
+ * one before.
+ */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("root")
 @SecondLane

@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Types the commands of one section of docs/recovery.md, in the page's order. */
+/** Types the commands of one section of docs/runbooks/recovery.md, in the page's order. */
 final class Procedure {
-    private static final Path PAGE = Path.of("../docs/recovery.md");
+    private static final Path PAGE = Path.of("../docs/runbooks/recovery.md");
     private static final String PRINTED_JOIN = "trireme join …";
 
     /** The commands that would ask on a terminal. */

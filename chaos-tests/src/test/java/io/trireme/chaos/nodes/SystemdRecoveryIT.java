@@ -31,8 +31,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The procedures of docs/recovery.md, one after another on one cluster: three servers and a worker
- * with systemd, the README's application, a local volume, and an archive in a real S3 server.
+ * The procedures of docs/runbooks/recovery.md, one after another on one cluster: three servers and
+ * a worker with systemd, the README's application, a local volume, and an archive in a real S3
+ * server.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(value = 30, unit = TimeUnit.MINUTES)

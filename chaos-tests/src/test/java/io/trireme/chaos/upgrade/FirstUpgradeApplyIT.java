@@ -16,7 +16,10 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** A cluster of 0.2.0 follows "Upgrade by hand" in docs/upgrade.md, and then takes the command. */
+/**
+ * A cluster of 0.2.0 follows "Upgrade by hand" in docs/tasks/upgrade.md, and then takes the
+ * command.
+ */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 @Tag("upgrade")
 final class FirstUpgradeApplyIT {

@@ -76,7 +76,7 @@ public final class ConfigCommand extends CommandGroup {
             @Parameters(
                             paramLabel = "KEY=VALUE",
                             arity = "1..*",
-                            description = "a cluster-wide key of docs/configuration.md")
+                            description = "a cluster-wide key of docs/reference/configuration.md")
                     List<String> settings,
             @Mixin OperationOptions options)
             throws IOException, InterruptedException {

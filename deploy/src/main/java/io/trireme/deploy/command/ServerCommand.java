@@ -81,7 +81,8 @@ public final class ServerCommand implements Callable<Integer> {
             names = "--config",
             required = true,
             paramLabel = "FILE",
-            description = "the configuration file; docs/configuration.md explains each key")
+            description =
+                    "the configuration file; docs/reference/configuration.md explains each key")
     private Path file;
 
     /** Filled by picocli, so not an immutable list. */

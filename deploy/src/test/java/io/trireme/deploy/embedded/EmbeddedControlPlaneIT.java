@@ -77,6 +77,8 @@ class EmbeddedControlPlaneIT {
                         .indent(4)
                         .replaceAll("(?m)^ +$", "");
 
-        assertTrue(Files.readString(Path.of("../docs/java-api.md")).contains(example), example);
+        assertTrue(
+                Files.readString(Path.of("../docs/reference/java-api.md")).contains(example),
+                example);
     }
 }

@@ -62,7 +62,7 @@ public final class RunnerStarters {
                 spawn();
             } else {
                 throw new RejectedException(
-                        "it was started by hand; do this by hand too, or run it under systemd as docs/install.md says");
+                        "it was started by hand; do this by hand too, or run it under systemd as docs/getting-started/install.md says");
             }
         }
 

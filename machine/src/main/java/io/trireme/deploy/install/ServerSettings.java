@@ -32,7 +32,7 @@ final class ServerSettings {
             List.of("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7");
 
     private static final String HEADER =
-            "# Written by `trireme init` or `trireme join`. Restart the server after a change.\n# docs/configuration.md lists all keys.\n";
+            "# Written by `trireme init` or `trireme join`. Restart the server after a change.\n# docs/reference/configuration.md lists all keys.\n";
 
     private final Map<String, Object> keys = new LinkedHashMap<>();
 

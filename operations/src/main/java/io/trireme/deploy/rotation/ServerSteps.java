@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 
 /** The actions that change one server's pki-dir. Each returns once the server uses the files. */
 final class ServerSteps {
-    static final String MANUAL_WAY = "see \"Rotate by hand\" in docs/certificates.md";
+    static final String MANUAL_WAY = "see \"Rotate by hand\" in docs/tasks/certificates.md";
 
     private static final Logger log = LoggerFactory.getLogger(ServerSteps.class);
 

@@ -102,7 +102,7 @@ public final class ApiVirtualIp implements AutoCloseable {
                             () -> opened.yields.getAsBoolean());
         } catch (IOException e) {
             throw new ConfigException(
-                    "api-virtual-ip needs an Ethernet device, CAP_NET_RAW and CAP_NET_ADMIN (docs/load-balancers.md): "
+                    "api-virtual-ip needs an Ethernet device, CAP_NET_RAW and CAP_NET_ADMIN (docs/tasks/load-balancers.md): "
                             + e.getMessage(),
                     e);
         }

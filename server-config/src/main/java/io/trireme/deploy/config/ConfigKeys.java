@@ -78,7 +78,7 @@ public final class ConfigKeys {
                 keys,
                 new Key(
                         Scope.FIXED,
-                        "the servers' units need privileges for it, and kubeconfigs and agents name it; see docs/load-balancers.md"),
+                        "the servers' units need privileges for it, and kubeconfigs and agents name it; see docs/tasks/load-balancers.md"),
                 "api-virtual-ip");
         add(
                 keys,
@@ -168,7 +168,7 @@ public final class ConfigKeys {
     /** For a flag of kube-apiserver that has another form here: a clause with its separator. */
     static String hintFor(String unknownKey) {
         return unknownKey.startsWith("oidc-")
-                ? "OIDC issuers belong in the file that authentication-config names (docs/security.md); "
+                ? "OIDC issuers belong in the file that authentication-config names (docs/concepts/security.md); "
                 : "";
     }
 }

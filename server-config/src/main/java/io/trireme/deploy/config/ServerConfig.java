@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /**
  * The configuration of one server: {@code trireme server --config FILE}. Every key is documented in
- * {@code docs/configuration.md}.
+ * {@code docs/reference/configuration.md}.
  *
  * @param name this server's name, one of the keys of {@code members}
  * @param clusterId identifies the cluster; a data directory of another cluster is rejected

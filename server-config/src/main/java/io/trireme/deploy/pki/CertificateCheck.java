@@ -33,7 +33,7 @@ public final class CertificateCheck {
             if (!authority.getNotAfter().toInstant().isAfter(now)) {
                 // Not a ConfigException: systemd must retry, since NTP may soon correct the clock.
                 throw new IOException(
-                        "the clock reads %s, and the CA %s expired at %s; correct the clock, or see docs/certificates.md"
+                        "the clock reads %s, and the CA %s expired at %s; correct the clock, or see docs/tasks/certificates.md"
                                 .formatted(now, ca, authority.getNotAfter().toInstant()));
             }
             throw new ConfigException(

@@ -7,7 +7,8 @@ import java.util.function.UnaryOperator;
 /**
  * A condition that an operator should act on. The components are the fields of a JSON document.
  *
- * @param id the kind of problem, as docs/status-api.md lists it; a released id never changes
+ * @param id the kind of problem, as docs/reference/status-api.md lists it; a released id never
+ *     changes
  * @param command fixes the problem, or shows its cause; empty if none is known, or if the message
  *     offers a choice of several
  * @param machine where to run the command; empty if it works wherever the cluster can be reached

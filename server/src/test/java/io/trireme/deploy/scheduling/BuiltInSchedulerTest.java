@@ -54,7 +54,7 @@ final class BuiltInSchedulerTest {
 
     @Test
     void exampleOfTheManualIsValid() throws IOException {
-        String manual = Files.readString(Path.of("../docs/scheduler.md"));
+        String manual = Files.readString(Path.of("../docs/reference/scheduler.md"));
         Path file =
                 Files.writeString(
                         directory.resolve("scheduler.yaml"),

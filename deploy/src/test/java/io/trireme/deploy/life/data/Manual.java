@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The procedures of docs/recovery.md. A round gets only those that its steps excuse, so any other
- * need for an administrator fails the life.
+ * The procedures of docs/runbooks/recovery.md. A round gets only those that its steps excuse, so
+ * any other need for an administrator fails the life.
  */
 public final class Manual implements Feature {
     /** Longer than a self-repair waits for a quorum and for a crashed learner. */

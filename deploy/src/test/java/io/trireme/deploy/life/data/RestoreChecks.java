@@ -112,7 +112,7 @@ public final class RestoreChecks implements Feature {
                     new Observation.Restored(
                             target.toString(), moment.state, values(point.file()), wrong));
         } catch (IOException | ConfigException e) {
-            // A time that two clocks have shown is rejected, as docs/backup.md says.
+            // A time that two clocks have shown is rejected, as docs/tasks/backup.md says.
             if (!(target instanceof RestoreTarget.AtTime
                     && world.feature(MachineAccidents.class).hasClockStepped()
                     && e.toString().contains("clock was set back"))) {

@@ -10,7 +10,7 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** If this fails, follow "Upgrading Ratis" in docs/ratis.md. */
+/** If this fails, follow "Upgrading Ratis" in docs/development/ratis.md. */
 final class PrivateMemberTest {
     @Test
     void membersAreDeclaredAsTheirCallersExpect() {
