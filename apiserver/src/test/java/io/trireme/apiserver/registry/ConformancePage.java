@@ -9,12 +9,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The parts of {@code docs/evidence/tested.md} that follow from the recordings and {@link
- * KnownDifferences}: how much of each topic is equal, and every difference. Each part is written by
- * the test that it names.
+ * The parts of {@code docs/development/recorded-responses.md} that follow from the recordings and
+ * {@link KnownDifferences}: how much of each topic is equal, and every difference. Each part is
+ * written by the test that it names.
  */
 public final class ConformancePage {
-    private static final Path FILE = Path.of("../docs/evidence/tested.md");
+    private static final Path FILE = Path.of("../docs/development/recorded-responses.md");
     private static final String END = "<!-- end -->\n";
 
     private final String begin;

@@ -23,7 +23,10 @@ import java.util.stream.Stream;
  * each of its differences must match one of them.
  */
 public final class KnownDifferences {
-    /** Whether the lists of differences and docs/evidence/tested.md are to be written anew. */
+    /**
+     * Whether the lists of differences and docs/development/recorded-responses.md are to be written
+     * anew.
+     */
     public static final boolean REWRITE = System.getProperty("golden.rewrite") != null;
 
     private static final Path FOLDER = Path.of("src/test/resources/known-differences");

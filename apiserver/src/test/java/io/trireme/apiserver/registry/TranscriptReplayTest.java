@@ -23,8 +23,8 @@ import java.util.List;
  * The recordings are outside the repository (see docs/development/testing.md); without them it is
  * skipped. What differs is listed with its reason in {@code known-differences/}; {@code
  * -Dreplay.show=crud} (or {@code all}) prints the differences, {@code -Dgolden.rewrite} takes out
- * of the lists what became equal and rewrites docs/evidence/tested.md. One topic goes over a
- * socket, the others do with {@code -Dreplay.wire}.
+ * of the lists what became equal and rewrites docs/development/recorded-responses.md. One topic
+ * goes over a socket, the others do with {@code -Dreplay.wire}.
  */
 final class TranscriptReplayTest {
     /** Most of it is about HTTP. */

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * differs is listed with its reason in {@code known-differences/}. {@code -Dscenarios=} chooses
  * {@code all} (the profile {@code scenarios} does), files or single ones: {@code job,deployment#3};
  * {@code -Dgolden.rewrite} with all of a file takes out of its list what became equal, adds what
- * differs anew and writes docs/evidence/tested.md.
+ * differs anew and writes docs/development/recorded-responses.md.
  */
 final class ScenarioReplayTest {
     private static final ConformancePage PAGE = new ConformancePage("ScenarioReplayTest");
