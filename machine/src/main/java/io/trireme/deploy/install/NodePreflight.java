@@ -63,7 +63,7 @@ final class NodePreflight {
     void checkPodNetwork(Set<AgentConfig.Part> disabled) {
         if (disabled.contains(AgentConfig.Part.NETWORK)) {
             checks.warn(
-                    "the pod network is disabled; give your CNI plugin the range cluster-cidr, or add its own to allowed-destinations, or servers cannot call webhooks (docs/reference/add-ons.md)");
+                    "the pod network is disabled; give your CNI plugin the range cluster-cidr, or add its own to allowed-destinations, or servers cannot call webhooks (docs/reference/kubernetes-compatibility.md)");
         }
     }
 
