@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One power cut under the README's application. The machine is a node and a server, and the server
+ * One power cut under the example application. The machine is a node and a server, and the server
  * leads both Raft and the controllers. Times are seconds of the kernel's uptime, which pods share.
  */
 final class PowerCut {

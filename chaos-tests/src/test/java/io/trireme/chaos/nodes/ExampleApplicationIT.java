@@ -42,7 +42,7 @@ final class ExampleApplicationIT {
 
     @ConcurrentTest
     void clientReachesEveryReplicaByName() throws Exception {
-        runReadmeCommands();
+        runDocumentedCommands();
         Set<String> greetings =
                 namespace.client().pods().withLabel("app", "web").list().getItems().stream()
                         .map(pod -> "hello from " + pod.getMetadata().getName())
@@ -79,14 +79,15 @@ final class ExampleApplicationIT {
     }
 
     /** Each command is retried, as a user on a busy machine would retry it. */
-    private void runReadmeCommands() throws IOException {
-        Path readme = TriremeScript.require().script().resolveSibling("README.md");
+    private void runDocumentedCommands() throws IOException {
+        Path script = TriremeScript.require().script();
+        Path page = script.resolveSibling("docs/getting-started/local-cluster.md");
         List<String> commands =
-                Files.readAllLines(readme).stream()
+                Files.readAllLines(page).stream()
                         .filter(line -> line.startsWith("    kubectl "))
                         .map(line -> line.replaceFirst(" #.*", "").strip())
                         .toList();
-        assertFalse(commands.isEmpty(), "the README has no kubectl example");
+        assertFalse(commands.isEmpty(), page + " has no kubectl example");
         for (String command : commands) {
             String[] arguments =
                     Stream.of(command.split(" +"))
@@ -94,7 +95,7 @@ final class ExampleApplicationIT {
                             .map(
                                     word ->
                                             word.endsWith(".yaml")
-                                                    ? readme.resolveSibling(word).toString()
+                                                    ? script.resolveSibling(word).toString()
                                                     : word)
                             .toArray(String[]::new);
             await().untilAsserted(

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 
 /**
  * The procedures of docs/runbooks/recovery.md, one after another on one cluster: three servers and
- * a worker with systemd, the README's application, a local volume, and an archive in a real S3
+ * a worker with systemd, the example application, a local volume, and an archive in a real S3
  * server.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -49,7 +49,7 @@ final class HostFirewall {
                 .filter(table -> DROPS.matcher(table).find() && !table.contains(BRIDGE))
                 .map(
                         table ->
-                                "the firewall (%s) may drop pods' traffic; it must accept all from %s, and forward to the cluster-cidr (docs/getting-started/hosts.md has the commands)"
+                                "the firewall (%s) may drop pods' traffic; it must accept all from %s, and forward to the cluster-cidr (docs/getting-started/install.md has the commands)"
                                         .formatted(table.substring(0, table.indexOf(" {")), BRIDGE))
                 .toList();
     }
