@@ -29,6 +29,14 @@ import java.util.function.Consumer;
  * for good if it has forked from the majority, was replaced, or is a clone. Thread-safe.
  */
 public final class HistoryGuard {
+    /** The first handshakes of a process on a busy machine can exceed the time limit. */
+    private static final int ATTEMPTS = 2;
+
+    /**
+     * The only member records its new address once it runs, and then never asks the old one again.
+     */
+    private static final int ONLY_MEMBER_ATTEMPTS = 15;
+
     private final StoreConfig config;
     private final HistoryExchange exchange;
     private final StopReasons reasons;
@@ -71,8 +79,9 @@ public final class HistoryGuard {
     public void checkBeforeStart(PeerClient client, List<Member> members)
             throws InterruptedException {
         List<Finding> findings = exchange.askAll(client, members);
-        if (findings.stream().allMatch(finding -> finding.peer() == Peer.SILENT)) {
-            // The first handshakes of a process on a busy machine can exceed the time limit.
+        int attempts = members.size() == 1 ? ONLY_MEMBER_ATTEMPTS : ATTEMPTS;
+        while (--attempts > 0
+                && findings.stream().allMatch(finding -> finding.peer() == Peer.SILENT)) {
             findings = exchange.askAll(client, findings.stream().map(Finding::member).toList());
         }
         Optional<String> reason = reasons.find(members, findings);
