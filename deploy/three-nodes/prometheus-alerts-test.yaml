@@ -11,7 +11,9 @@ tests:
         eval_time: 5m
         exp_alerts:
           - exp_labels: {job: trireme, instance: bad, severity: ticket}
-            exp_annotations: {summary: "bad cannot be scraped. Restore it: if another server fails, the cluster loses its quorum."}
+            exp_annotations:
+              summary: "bad cannot be scraped. Restore it: if another server fails, the cluster loses its quorum."
+              runbook: /opt/trireme/docs/runbooks/status.md#server-down
   - interval: 1m
     input_series:
       - {series: 'process_start_time_seconds{job="trireme",instance="bad"}', values: 1 2 3 4x27}
@@ -21,7 +23,9 @@ tests:
         eval_time: 5m
         exp_alerts:
           - exp_labels: {job: trireme, instance: bad, severity: ticket}
-            exp_annotations: {summary: "bad keeps restarting. Its log shows why it exited."}
+            exp_annotations:
+              summary: "bad keeps restarting. Its log shows why it exited."
+              runbook: /opt/trireme/docs/runbooks/alerts.md#triremeserverrestarts
   - interval: 1m
     input_series:
       - {series: 'etcd_server_has_leader{job="trireme",instance="bad"}', values: 0x30}
@@ -31,7 +35,9 @@ tests:
         eval_time: 5m
         exp_alerts:
           - exp_labels: {job: trireme, instance: bad, severity: page}
-            exp_annotations: {summary: "bad has no Raft leader because it cannot reach a quorum. Check the other servers and the network."}
+            exp_annotations:
+              summary: "bad has no Raft leader because it cannot reach a quorum. Check the other servers and the network."
+              runbook: /opt/trireme/docs/runbooks/status.md#no-quorum
   - interval: 1m
     input_series:
       - {series: 'etcd_server_leader_changes_seen_total{job="trireme",instance="bad"}', values: 0+1x30}
@@ -41,7 +47,9 @@ tests:
         eval_time: 15m
         exp_alerts:
           - exp_labels: {job: trireme, instance: bad, severity: ticket}
-            exp_annotations: {summary: "The Raft leader changes frequently. Check disk latency, the network and CPU load."}
+            exp_annotations:
+              summary: "The Raft leader changes frequently. Check disk latency, the network and CPU load."
+              runbook: /opt/trireme/docs/runbooks/alerts.md#triremeleaderchangesoften
   - interval: 1m
     input_series:
       - {series: 'leader_election_master_status{job="trireme",name="bad",instance="a"}', values: 0x30}
@@ -53,7 +61,9 @@ tests:
         eval_time: 5m
         exp_alerts:
           - exp_labels: {name: bad, severity: page}
-            exp_annotations: {summary: "bad has no leader and is not running. ./trireme status shows its last leader."}
+            exp_annotations:
+              summary: "bad has no leader and is not running. trireme status shows its last leader."
+              runbook: /opt/trireme/docs/runbooks/status.md#no-leader
   - interval: 1m
     input_series:
       - {series: 'etcd_debugging_server_alarms{job="trireme",instance="bad",alarm_type="NOSPACE"}', values: 1x30}
@@ -63,7 +73,9 @@ tests:
         eval_time: 5m
         exp_alerts:
           - exp_labels: {job: trireme, instance: bad, alarm_type: NOSPACE, severity: page}
-            exp_annotations: {summary: "The store has reached its quota and rejects writes. Delete objects or raise quota-backend-bytes."}
+            exp_annotations:
+              summary: "The store has reached its quota and rejects writes. Delete objects or raise quota-backend-bytes."
+              runbook: /opt/trireme/docs/runbooks/status.md#store-full
   - interval: 1m
     input_series:
       - {series: 'etcd_mvcc_db_total_size_in_use_in_bytes{job="trireme",instance="bad"}', values: 90x30}
@@ -75,7 +87,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {job: trireme, instance: bad, severity: ticket}
-            exp_annotations: {summary: "Objects fill 90% of the store's quota. Delete objects or raise quota-backend-bytes."}
+            exp_annotations:
+              summary: "Objects fill 90% of the store's quota. Delete objects or raise quota-backend-bytes."
+              runbook: /opt/trireme/docs/runbooks/status.md#store-nearly-full
   - interval: 1m
     input_series:
       - {series: 'trireme_store_disk_free_bytes{job="trireme",instance="bad"}', values: 10x30}
@@ -87,7 +101,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {job: trireme, instance: bad, severity: page}
-            exp_annotations: {summary: "bad has 10% free on its data-dir's disk. Free up space: the server exits when the disk is full."}
+            exp_annotations:
+              summary: "bad has 10% free on its data-dir's disk. Free up space: the server exits when the disk is full."
+              runbook: /opt/trireme/docs/runbooks/alerts.md#triremedisknearlyfull
   - interval: 1m
     input_series:
       - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="trireme",instance="bad",le="0.1"}', values: 0x30}
@@ -101,7 +117,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: bad, severity: ticket}
-            exp_annotations: {summary: "The p99 fsync latency of bad is 1s. Check its disk: every write waits for an fsync on two servers."}
+            exp_annotations:
+              summary: "The p99 fsync latency of bad is 1s. Check its disk: every write waits for an fsync on two servers."
+              runbook: /opt/trireme/docs/runbooks/alerts.md#triremediskslow
   - interval: 1m
     input_series:
       - {series: 'jvm_memory_heap_used_bytes{job="trireme",instance="bad"}', values: 90x30}
@@ -113,7 +131,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {job: trireme, instance: bad, severity: page}
-            exp_annotations: {summary: "The heap of bad is nearly full. All servers hold the same objects: raise TRIREME_HEAP_MAX on all."}
+            exp_annotations:
+              summary: "The heap of bad is nearly full. All servers hold the same objects: raise TRIREME_HEAP_MAX on all."
+              runbook: /opt/trireme/docs/runbooks/alerts.md#triremeheapnearlyfull
   - interval: 1m
     input_series:
       - {series: 'trireme_object_memory_bytes{job="trireme",instance="bad"}', values: 90x30}
@@ -125,7 +145,9 @@ tests:
         eval_time: 10m
         exp_alerts:
           - exp_labels: {job: trireme, instance: bad, severity: ticket}
-            exp_annotations: {summary: "Objects take 90% of their memory on bad; at 100% creates get 507. Delete objects, or raise TRIREME_HEAP_MAX on all servers."}
+            exp_annotations:
+              summary: "Objects take 90% of their memory on bad; at 100% creates get 507. Delete objects, or raise TRIREME_HEAP_MAX on all servers."
+              runbook: /opt/trireme/docs/runbooks/alerts.md#triremeobjectmemorynearlyfull
   - interval: 1m
     input_series:
       - {series: 'trireme_certificate_expiration_timestamp_seconds{job="trireme",instance="bad",file="ca.crt"}', values: 90x30}
@@ -135,7 +157,9 @@ tests:
         eval_time: 1m
         exp_alerts:
           - exp_labels: {job: trireme, instance: bad, file: ca.crt, severity: ticket}
-            exp_annotations: {summary: "ca.crt of bad expires in 30s: see Renew certificates in docs/tasks/operations.md."}
+            exp_annotations:
+              summary: "ca.crt of bad expires in 30s."
+              runbook: /opt/trireme/docs/runbooks/status.md#certificate-expiring
   - interval: 1m
     input_series:
       - {series: 'trireme_backup_last_success_timestamp_seconds{job="trireme",instance="bad"}', values: 0x60}
@@ -147,7 +171,9 @@ tests:
         eval_time: 40m
         exp_alerts:
           - exp_labels: {job: trireme, instance: bad, severity: ticket}
-            exp_annotations: {summary: "bad has no recent backup. Its log says why: look for \"backup failed\"."}
+            exp_annotations:
+              summary: "bad has no recent backup. Its log says why: look for \"backup failed\"."
+              runbook: /opt/trireme/docs/runbooks/status.md#backup-failed
   - interval: 1m
     input_series:
       - {series: 'trireme_archive_offsite_enabled{job="bad",instance="a"}', values: 1x30}
@@ -169,14 +195,20 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {job: bad, severity: ticket}
-            exp_annotations: {summary: "Recent changes are not off site. `trireme status` says why."}
+            exp_annotations:
+              summary: "Recent changes are not off site. `trireme status` says why."
+              runbook: /opt/trireme/docs/runbooks/status.md#off-site-behind
           - exp_labels: {job: fast-clock, severity: ticket}
-            exp_annotations: {summary: "Recent changes are not off site. `trireme status` says why."}
+            exp_annotations:
+              summary: "Recent changes are not off site. `trireme status` says why."
+              runbook: /opt/trireme/docs/runbooks/status.md#off-site-behind
       - alertname: TriremeArchiveFailing
         eval_time: 20m
         exp_alerts:
           - exp_labels: {job: trireme, instance: bad, severity: ticket}
-            exp_annotations: {summary: "The archive of bad is paused or failed its rehearsal. `trireme backup status` says why."}
+            exp_annotations:
+              summary: "The archive of bad is paused or failed its rehearsal. `trireme backup status` says why."
+              runbook: /opt/trireme/docs/runbooks/status.md#archive-failing
   - interval: 1m
     input_series:
       - {series: 'apiserver_request_total{code="500"}', values: 0+10x30}
@@ -186,7 +218,9 @@ tests:
         eval_time: 15m
         exp_alerts:
           - exp_labels: {severity: page}
-            exp_annotations: {summary: "10% of API requests fail with a 5xx status. Check ./trireme status and the servers' logs."}
+            exp_annotations:
+              summary: "10% of API requests fail with a 5xx status. Check trireme status and the servers' logs."
+              runbook: /opt/trireme/docs/runbooks/alerts.md#triremeapierrors
   - interval: 1m
     input_series:
       - {series: 'metrics_server_kubelet_request_total{job="trireme",instance="bad",success="false"}', values: 0+6x30}
@@ -196,7 +230,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {job: trireme, instance: bad, success: "false", severity: ticket}
-            exp_annotations: {summary: "bad cannot scrape a kubelet, so autoscalers lack the usage of its pods. Its log names the node: look for \"cannot scrape\"."}
+            exp_annotations:
+              summary: "bad cannot scrape a kubelet, so autoscalers lack the usage of its pods. Its log names the node: look for \"cannot scrape\"."
+              runbook: /opt/trireme/docs/runbooks/alerts.md#triremeresourcemetricsmissing
   - interval: 1m
     input_series:
       - {series: 'up{job="kubelet",node="bad",metrics_path="/metrics"}', values: 0x30}
@@ -206,7 +242,9 @@ tests:
         eval_time: 10m
         exp_alerts:
           - exp_labels: {job: kubelet, node: bad, metrics_path: /metrics, severity: ticket}
-            exp_annotations: {summary: "The agent of bad cannot be scraped. Check the machine and its service trireme-agent."}
+            exp_annotations:
+              summary: "The agent of bad cannot be scraped. Check the machine and its service trireme-agent."
+              runbook: /opt/trireme/docs/runbooks/status.md#node-not-ready
   - interval: 1m
     input_series:
       - {series: 'container_memory_working_set_bytes{job="kubelet",node="bad",id="/"}', values: 95x30}
@@ -218,7 +256,9 @@ tests:
         eval_time: 15m
         exp_alerts:
           - exp_labels: {node: bad, severity: ticket}
-            exp_annotations: {summary: "bad uses 95% of its memory and may evict pods. Set memory requests, or add a node."}
+            exp_annotations:
+              summary: "bad uses 95% of its memory and may evict pods. Set memory requests, or add a node."
+              runbook: /opt/trireme/docs/runbooks/alerts.md#triremenodememorynearlyfull
   - interval: 1m
     input_series:
       - {series: 'container_fs_usage_bytes{job="kubelet",node="bad",id="/"}', values: 90x30}
@@ -230,7 +270,9 @@ tests:
         eval_time: 15m
         exp_alerts:
           - exp_labels: {job: kubelet, node: bad, id: /, severity: ticket}
-            exp_annotations: {summary: "The kubelet's disk on bad is 90% full. Free up space before pods are evicted."}
+            exp_annotations:
+              summary: "The kubelet's disk on bad is 90% full. Free up space before pods are evicted."
+              runbook: /opt/trireme/docs/runbooks/alerts.md#triremenodedisknearlyfull
   - interval: 1m
     input_series:
       - {series: 'kubeproxy_sync_proxy_rules_nftables_sync_failures_total{job="kubelet",node="bad"}', values: 0+1x30}
@@ -240,7 +282,9 @@ tests:
         eval_time: 15m
         exp_alerts:
           - exp_labels: {job: kubelet, node: bad, severity: page}
-            exp_annotations: {summary: "bad cannot program its Services, so their traffic goes to old endpoints. The agent's log has nft's error."}
+            exp_annotations:
+              summary: "bad cannot program its Services, so their traffic goes to old endpoints. The agent's log has nft's error."
+              runbook: /opt/trireme/docs/runbooks/alerts.md#triremeserviceproxyfails
   - interval: 1m
     input_series:
       - {series: 'container_memory_working_set_bytes{namespace="shop",pod="web",container="bad"}', values: 99x30}
@@ -252,7 +296,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {namespace: shop, pod: web, container: bad, severity: ticket}
-            exp_annotations: {summary: "bad of shop/web uses 99% of its memory limit, at which it is killed."}
+            exp_annotations:
+              summary: "bad of shop/web uses 99% of its memory limit, at which it is killed."
+              runbook: /opt/trireme/docs/runbooks/alerts.md#triremecontainernearmemorylimit
   - interval: 1m
     input_series:
       - {series: 'container_cpu_cfs_throttled_periods_total{namespace="shop",pod="web",container="bad"}', values: 0+450x30}
@@ -264,7 +310,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {namespace: shop, pod: web, container: bad, severity: ticket}
-            exp_annotations: {summary: "bad of shop/web hits its CPU limit in 75% of all periods."}
+            exp_annotations:
+              summary: "bad of shop/web hits its CPU limit in 75% of all periods."
+              runbook: /opt/trireme/docs/runbooks/alerts.md#triremecontainerthrottled
   - interval: 1m
     input_series:
       - {series: 'trireme_server_unhealthy{instance="a",member="bad",cause="disk"}', values: 1x30}
@@ -275,7 +323,9 @@ tests:
         eval_time: 5m
         exp_alerts:
           - exp_labels: {member: bad, cause: disk, severity: ticket}
-            exp_annotations: {summary: "bad is unhealthy (disk). trireme status shows the details."}
+            exp_annotations:
+              summary: "bad is unhealthy (disk). trireme status shows the details."
+              runbook: /opt/trireme/docs/runbooks/status.md#server-unhealthy
   - interval: 1m
     input_series:
       - {series: 'trireme_component_stalled{instance="bad",name="scheduler"}', values: 1x30}
@@ -285,7 +335,9 @@ tests:
         eval_time: 5m
         exp_alerts:
           - exp_labels: {instance: bad, name: scheduler, severity: page}
-            exp_annotations: {summary: "The scheduler on bad holds its Lease and gets no work done. trireme status shows the cause."}
+            exp_annotations:
+              summary: "The scheduler on bad holds its Lease and gets no work done. trireme status shows the cause."
+              runbook: /opt/trireme/docs/runbooks/status.md#leader-stalled
   - interval: 1m
     input_series:
       - {series: 'trireme_store_last_repair_timestamp_seconds{instance="bad"}', values: 60x30}
@@ -295,4 +347,6 @@ tests:
         eval_time: 5m
         exp_alerts:
           - exp_labels: {instance: bad, severity: ticket}
-            exp_annotations: {summary: "bad replaced its damaged or lost data. Check its log and disk: see Self-repair in docs/tasks/operations.md."}
+            exp_annotations:
+              summary: "bad replaced its damaged or lost data. Check its log and disk."
+              runbook: /opt/trireme/docs/runbooks/status.md#self-repair

@@ -8,33 +8,39 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "The agent of {{ $labels.node }} cannot be scraped. Check the machine and its service trireme-agent."
+          runbook: /opt/trireme/docs/runbooks/status.md#node-not-ready
       - alert: TriremeNodeMemoryNearlyFull
         expr: container_memory_working_set_bytes{id="/"} / on (node) machine_memory_bytes > 0.9
         for: 10m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.node }} uses {{ $value | humanizePercentage }} of its memory and may evict pods. Set memory requests, or add a node."
+          runbook: /opt/trireme/docs/runbooks/alerts.md#triremenodememorynearlyfull
       - alert: TriremeNodeDiskNearlyFull
         expr: container_fs_usage_bytes{id="/"} / container_fs_limit_bytes{id="/"} > 0.85
         for: 10m
         labels: {severity: ticket}
         annotations:
           summary: "The kubelet's disk on {{ $labels.node }} is {{ $value | humanizePercentage }} full. Free up space before pods are evicted."
+          runbook: /opt/trireme/docs/runbooks/alerts.md#triremenodedisknearlyfull
       - alert: TriremeServiceProxyFails
         expr: increase(kubeproxy_sync_proxy_rules_nftables_sync_failures_total[5m]) > 0
         for: 10m
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.node }} cannot program its Services, so their traffic goes to old endpoints. The agent's log has nft's error."
+          runbook: /opt/trireme/docs/runbooks/alerts.md#triremeserviceproxyfails
       - alert: TriremeContainerNearMemoryLimit
         expr: container_memory_working_set_bytes{container!=""} / (container_spec_memory_limit_bytes != 0) > 0.95
         for: 15m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.container }} of {{ $labels.namespace }}/{{ $labels.pod }} uses {{ $value | humanizePercentage }} of its memory limit, at which it is killed."
+          runbook: /opt/trireme/docs/runbooks/alerts.md#triremecontainernearmemorylimit
       - alert: TriremeContainerThrottled
         expr: rate(container_cpu_cfs_throttled_periods_total{container!=""}[5m]) / rate(container_cpu_cfs_periods_total[5m]) > 0.5
         for: 15m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.container }} of {{ $labels.namespace }}/{{ $labels.pod }} hits its CPU limit in {{ $value | humanizePercentage }} of all periods."
+          runbook: /opt/trireme/docs/runbooks/alerts.md#triremecontainerthrottled

@@ -1,7 +1,11 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { snapshotOf } from "../../main/resources/io/trireme/deploy/console/model.js";
-import { health, maintenance } from "../../main/resources/io/trireme/deploy/console/verdict.js";
+import {
+    health,
+    maintenance,
+    warnings,
+} from "../../main/resources/io/trireme/deploy/console/verdict.js";
 import { healthyCluster } from "./cluster.js";
 
 function answers(change, { millis = 0, failure = null } = {}) {
@@ -115,4 +119,15 @@ test("an error degrades the cluster, and a warning does not", () => {
     const answer = (severity) => answers((cluster) => (cluster.problems = [{ severity }]))[0];
     assert.match(answer("error"), /^Degraded: See the problem below/);
     assert.match(answer("warning"), /^Healthy/);
+});
+
+test("a warning names its runbook if the server sends its id", () => {
+    const cluster = { ...healthyCluster(), warnings: ["no backups", "no vote"] };
+    assert.deepEqual(warnings(cluster), ["No backups.", "No vote."]);
+
+    cluster.problems = [{ id: "backups-off" }, { id: "learner" }];
+    assert.deepEqual(warnings(cluster), [
+        "No backups. Runbook: docs/runbooks/status.md#backups-off",
+        "No vote. Runbook: docs/runbooks/status.md#learner",
+    ]);
 });

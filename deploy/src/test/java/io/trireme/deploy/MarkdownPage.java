@@ -24,25 +24,35 @@ record MarkdownPage(Path file, String text) {
         return new MarkdownPage(file, Files.readString(file));
     }
 
-    /** The pages below a directory, without hidden directories, build output and npm packages. */
     static List<MarkdownPage> below(Path directory) throws IOException {
+        var pages = new ArrayList<MarkdownPage>();
+        for (Path file : filesBelow(directory)) {
+            if (file.toString().endsWith(".md")) {
+                pages.add(read(file));
+            }
+        }
+        return pages;
+    }
+
+    /** The files below a directory, without hidden directories, build output and npm packages. */
+    static List<Path> filesBelow(Path directory) throws IOException {
         List<Path> entries;
         try (var listing = Files.list(directory)) {
             entries = listing.sorted().toList();
         }
-        var pages = new ArrayList<MarkdownPage>();
+        var files = new ArrayList<Path>();
         for (Path entry : entries) {
             String name = entry.getFileName().toString();
-            if (name.endsWith(".md")) {
-                pages.add(read(entry));
+            if (Files.isRegularFile(entry)) {
+                files.add(entry);
             } else if (Files.isDirectory(entry)
                     && !name.startsWith(".")
                     && !name.equals("target")
                     && !name.equals("node_modules")) {
-                pages.addAll(below(entry));
+                files.addAll(filesBelow(entry));
             }
         }
-        return pages;
+        return files;
     }
 
     /** The link targets that are not URLs. */

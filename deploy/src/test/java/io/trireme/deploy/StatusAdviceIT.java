@@ -81,7 +81,9 @@ final class StatusAdviceIT {
     @Test
     void onlyServerIsToldToStartOrToMountItsDisk() throws IOException {
         var _ = LocalCluster.forThisProcess(directory, 1);
-        assertTrue(status(1, "--timeout=60s").contains("\nStart server-1 if you can."));
+        String stopped = status(1, "--timeout=60s");
+        assertTrue(stopped.contains("\nStart server-1 if you can."), stopped);
+        assertTrue(stopped.contains("/docs/runbooks/status.md#server-down\n"), stopped);
 
         recordEarlierRun(1);
 

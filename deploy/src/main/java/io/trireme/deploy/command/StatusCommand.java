@@ -1,6 +1,7 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.cluster.LocalStatus;
+import io.trireme.deploy.config.DefaultCluster;
 import io.trireme.deploy.install.MachineFiles;
 import io.trireme.deploy.status.ClusterStatus;
 import io.trireme.deploy.status.LocalNodeStatus;
@@ -95,6 +96,10 @@ public final class StatusCommand implements Callable<Integer> {
             out.println(StatusTable.of(findings.diagnosis(), findings.advice().orElse(""), now));
             if (!nodes.isEmpty()) {
                 out.println(StatusTable.ofNodes(nodes));
+            }
+            List<String> runbooks = findings.diagnosis().runbooks(DefaultCluster.home());
+            if (!runbooks.isEmpty()) {
+                out.println("Runbooks:\n" + String.join("\n", runbooks).indent(4));
             }
         }
         out.flush();

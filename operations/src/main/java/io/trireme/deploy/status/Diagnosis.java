@@ -8,6 +8,7 @@ import io.trireme.deploy.wait.Wait;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -158,5 +159,11 @@ public record Diagnosis(ClusterStatus status, List<Problem> problems) {
                         .put("summary", summary());
         root.set("problems", ServerReports.JSON.valueToTree(problems));
         return root.setAll(status.toJson(now, nodes));
+    }
+
+    /** The runbook for each kind of problem, in the manual of the installation at {@code home}. */
+    public List<String> runbooks(Path home) {
+        Path page = home.resolve("docs/runbooks/status.md");
+        return problems.stream().map(problem -> page + "#" + problem.id()).distinct().toList();
     }
 }

@@ -7,7 +7,7 @@ import java.util.function.UnaryOperator;
 /**
  * A condition that an operator should act on. The components are the fields of a JSON document.
  *
- * @param id the kind of problem, as docs/reference/status-api.md lists it; a released id never
+ * @param id the kind of problem, and its heading in docs/runbooks/status.md; a released id never
  *     changes
  * @param command fixes the problem, or shows its cause; empty if none is known, or if the message
  *     offers a choice of several

@@ -43,7 +43,8 @@
  * @property {Server[]} servers
  * @property {Leader[]} leaders
  * @property {string[]} warnings
- * @property {{severity: "error" | "warning"}[]} [problems] the warnings, from a server after 0.3.0
+ * @property {{id: string, severity: "error" | "warning"}[]} [problems] one for each warning,
+ *   from a server after 0.3.0
  * @property {{ active: boolean, text: string } | null} [operation]
  * @property {{usedBytes: number | null, quotaBytes: number | null, full: boolean}} store
  * @property {{scheduled: boolean, last: string | null, server: string | null,

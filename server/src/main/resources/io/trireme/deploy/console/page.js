@@ -9,7 +9,7 @@ import { snapshotOf } from "./model.js";
 import { nodes } from "./nodes.js";
 import { icon, placeholder, status } from "./parts.js";
 import { timeline } from "./timeline.js";
-import { health, maintenance } from "./verdict.js";
+import { health, maintenance, warnings } from "./verdict.js";
 
 /** @import {Snapshot, State} from "./model.js" */
 /** @import {Answer} from "./verdict.js" */
@@ -112,9 +112,7 @@ function verdict(state, snapshot) {
         lost && advice(state, snapshot),
         operation !== "" && h("p.advice", { id: "operation" }, status("warning", operation)),
         !lost &&
-            snapshot.cluster.warnings.map((text) =>
-                h("p.advice", {}, status("warning", `${capitalized(text)}.`)),
-            ),
+            warnings(snapshot.cluster).map((text) => h("p.advice", {}, status("warning", text))),
     );
 }
 

@@ -1,6 +1,6 @@
 // Answers "is the cluster healthy?" and "can a server be taken down now?".
 
-import { count, duration, list } from "./format.js";
+import { capitalized, count, duration, list } from "./format.js";
 import { isLeading } from "./model.js";
 
 /** @import {Cluster, Server, Snapshot} from "./model.js" */
@@ -130,4 +130,16 @@ export function maintenance({ cluster, stale }) {
                   ? "The others must wait until its informers have loaded."
                   : "The quorum needs the others.",
           };
+}
+
+/**
+ * Each warning as a sentence, followed by its runbook's path in the package.
+ * @param {Cluster} cluster
+ */
+export function warnings(cluster) {
+    return cluster.warnings.map((text, index) => {
+        const id = cluster.problems?.[index]?.id;
+        const runbook = id ? ` Runbook: docs/runbooks/status.md#${id}` : "";
+        return `${capitalized(text)}.${runbook}`;
+    });
 }
