@@ -16,7 +16,6 @@ import io.fabric8.kubernetes.api.model.NodeSelector;
 import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
 import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
 import io.fabric8.kubernetes.api.model.NodeSpecBuilder;
-import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
@@ -35,8 +34,10 @@ import io.trireme.api.pod.VolumeProof;
 import io.trireme.api.volume.CsiVolumeId;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
+import io.trireme.client.DeleteOptions;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.events.EventRecorder;
+import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.RequiredInformers;
 import io.trireme.client.informer.SharedInformers;
 import io.trireme.client.lease.FenceDeclaration;
@@ -76,7 +77,8 @@ final class FencedFailoverTest {
     private static final Duration TICK = Duration.ofMillis(250);
     private static final ObjectKey POD = new ObjectKey("shop", "db-0");
     private static final ObjectKey LEASE = new ObjectKey("kube-node-lease", "a");
-    private static final String VOLUME = new CsiVolumeId("driver", "disk").uniqueName();
+    private static final CsiVolumeId ID = new CsiVolumeId("driver", "disk");
+    private static final String VOLUME = ID.uniqueName();
     private static final String OTHER_VOLUME = new CsiVolumeId("driver", "other").uniqueName();
 
     private static final String UNPROVEN =
@@ -90,6 +92,9 @@ final class FencedFailoverTest {
     private final RequiredInformers required = new RequiredInformers(informers);
     private final ClusterCaches caches = ClusterCaches.of(required);
     private final ControlLoop controller = FencedFailoverLoop.of(caches, required, 1, metrics);
+    private final ControlLoop attacher = AttachDetachLoop.of(caches, required, 1, metrics);
+    private final Informer<VolumeAttachment> attachments =
+            required.informer(VolumeAttachment.class);
     private final List<String> events = new ArrayList<>();
     private final Pod pod = TestObjects.podOn("a", POD.name(), 300);
     private final PersistentVolume volume =
@@ -99,6 +104,10 @@ final class FencedFailoverTest {
                     .endMetadata()
                     .withNewSpec()
                     .withAccessModes("ReadWriteOnce")
+                    .withNewClaimRef()
+                    .withNamespace("shop")
+                    .withName("data")
+                    .endClaimRef()
                     .withNewCsi()
                     .withDriver("driver")
                     .withVolumeHandle("disk")
@@ -323,14 +332,7 @@ final class FencedFailoverTest {
         renew(17, uid);
         assertEquals("kept", pass(30));
 
-        Node _ =
-                client.resource(Node.class)
-                        .updateStatus(
-                                node().edit()
-                                        .editStatus()
-                                        .withVolumesInUse(OTHER_VOLUME)
-                                        .endStatus()
-                                        .build());
+        reportInUse(OTHER_VOLUME);
         reconcileChanges(0);
 
         assertEquals("deleted, tainted", pass(0.25));
@@ -452,39 +454,196 @@ final class FencedFailoverTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void attachmentOfAFencedPodIsMarked(boolean attachedBefore) throws InterruptedException {
-        ControlLoop attacher = AttachDetachLoop.of(caches, required, 1, metrics);
-        var id = new CsiVolumeId("driver", "disk");
-        volume.getSpec()
-                .setClaimRef(
-                        new ObjectReferenceBuilder()
-                                .withNamespace("shop")
-                                .withName("data")
-                                .build());
         if (attachedBefore) {
-            described.getStatus().setVolumesAttached(List.of(new AttachedVolume("", VOLUME)));
-            server.add(
-                    new VolumeAttachmentBuilder()
-                            .withNewMetadata()
-                            .withName(id.attachmentName("a"))
-                            .endMetadata()
-                            .withNewSpec()
-                            .withNodeName("a")
-                            .withNewSource()
-                            .withPersistentVolumeName("pv")
-                            .endSource()
-                            .endSpec()
-                            .withNewStatus()
-                            .withAttached(true)
-                            .endStatus()
-                            .build());
+            describeAttachment(Map.of());
         }
         startWithoutRevokingDriver();
 
-        new ManualLoop<CsiVolumeId>(attacher, term).wake(id);
+        new ManualLoop<CsiVolumeId>(attacher, term).wake(ID);
 
         assertEquals(
                 Map.of("trireme.io/detach-needs-proof", "true"),
                 server.stored(VolumeAttachment.class).getFirst().getMetadata().getAnnotations());
+    }
+
+    @Test
+    void guardOutlivesItsNode() throws InterruptedException {
+        startGuarded();
+        client.resource(Node.class).delete(node());
+        reconcileChanges(0);
+
+        assertEquals("kept", pass(35.5));
+        assertEquals(List.of("a"), attachedNodes());
+        assertEquals(List.of(), events);
+
+        assertEquals("deleted", pass(0.25));
+        assertEquals(List.of(), attachedNodes());
+        assertEquals(
+                Set.of(uid),
+                FenceDeclaration.revokedIn(client.resource(Lease.class).require(LEASE)));
+    }
+
+    @Test
+    void leaseWithoutARevokedGuardGoesWithTheLastPodOfItsDeletedNode() throws InterruptedException {
+        start();
+        client.resource(Node.class).delete(node());
+        renew(17, uid);
+
+        assertEquals("kept", pass(19.75));
+        assertEquals("deleted", pass(0.25));
+        assertEquals(List.of(), server.stored(Lease.class));
+    }
+
+    @Test
+    void deletedNodeWithoutAGuardKeepsItsVolumeAndTheEventsGiveTheRemedy()
+            throws InterruptedException {
+        startGuarded();
+        guarded.clear();
+        client.resource(Node.class).delete(node());
+        renew(17, uid);
+        assertStays(
+                "its Node was deleted, and the machine could still write its volumes. Once the machine is off, delete the pod with --force, and then its VolumeAttachments");
+
+        forceDelete(server.stored(Pod.class).getFirst());
+        addReplacementOnOtherNode();
+
+        assertEquals(List.of("a"), attachedNodes());
+        assertTrue(
+                events.getLast()
+                        .endsWith("kubectl delete volumeattachment " + ID.attachmentName("a")),
+                events::toString);
+    }
+
+    @Test
+    void releasedVolumeMovesAtOnceAlthoughItsNodeReportsItAgain() throws InterruptedException {
+        startGuarded();
+        assertEquals("deleted, tainted", pass(35.75));
+
+        reportInUse(VOLUME);
+        addReplacementOnOtherNode();
+
+        assertEquals(List.of("b"), attachedNodes());
+    }
+
+    @Test
+    void proofOutlivesARenewalThatFollowsTheRevocation() throws InterruptedException {
+        startGuarded();
+        pass(35.5);
+        now = now.plus(TICK);
+        loop.runDueTimers();
+
+        guarded.clear();
+        revoked.add(uid);
+        renew(17);
+
+        assertEquals(List.of(), attachedNodes());
+    }
+
+    @Test
+    void newPodOnTheOldNodeCancelsTheRelease() throws InterruptedException {
+        startGuarded();
+        pass(35.75);
+        Pod next = addReplacement("a");
+        reportInUse(VOLUME);
+        assertEquals(List.of("a"), attachedNodes());
+
+        forceDelete(next);
+
+        assertEquals(List.of("a"), attachedNodes());
+    }
+
+    @Test
+    void newPodThatTheCacheHasNotSeenKeepsAReleasedVolume() throws InterruptedException {
+        startGuarded();
+        pass(35.75);
+        reportInUse(VOLUME);
+        var steps = new ManualLoop<CsiVolumeId>(attacher, term);
+        awaitCaches();
+        steps.wake(ID);
+        awaitCaches();
+        assertEquals(List.of(), node().getStatus().getVolumesAttached());
+        informers.close();
+        addReplacement("a");
+
+        steps.wake(ID);
+
+        assertEquals(1, server.stored(VolumeAttachment.class).size());
+    }
+
+    private void startGuarded() throws InterruptedException {
+        describeAttachment(Map.of("trireme.io/detach-needs-proof", "true"));
+        startWithoutRevokingDriver();
+        guarded.add(uid);
+        renew(32, uid);
+    }
+
+    private void describeAttachment(Map<String, String> annotations) {
+        described.getStatus().setVolumesAttached(List.of(new AttachedVolume("", VOLUME)));
+        server.add(
+                new VolumeAttachmentBuilder()
+                        .withNewMetadata()
+                        .withName(ID.attachmentName("a"))
+                        .withAnnotations(annotations)
+                        .endMetadata()
+                        .withNewSpec()
+                        .withNodeName("a")
+                        .withNewSource()
+                        .withPersistentVolumeName("pv")
+                        .endSource()
+                        .endSpec()
+                        .withNewStatus()
+                        .withAttached(true)
+                        .endStatus()
+                        .build());
+    }
+
+    private void reportInUse(String name) throws InterruptedException {
+        Node _ =
+                client.resource(Node.class)
+                        .updateStatus(
+                                node().edit()
+                                        .editStatus()
+                                        .withVolumesInUse(name)
+                                        .endStatus()
+                                        .build());
+    }
+
+    private void addReplacementOnOtherNode() {
+        Node other = TestObjects.node("b");
+        other.getMetadata().setAnnotations(Map.of(CsiVolumeId.CONTROLLER_MANAGED, "true"));
+        server.add(other);
+        addReplacement("b");
+    }
+
+    private Pod addReplacement(String node) {
+        return server.add(
+                pod.edit()
+                        .editMetadata()
+                        .withUid("next")
+                        .endMetadata()
+                        .editSpec()
+                        .withNodeName(node)
+                        .endSpec()
+                        .build());
+    }
+
+    private void forceDelete(Pod stored) throws InterruptedException {
+        assertTrue(
+                client.resource(Pod.class)
+                        .delete(stored, DeleteOptions.DEFAULT.withGracePeriodSeconds(0)));
+    }
+
+    /** Runs the attach/detach controller until it writes no more. No time passes. */
+    private List<String> attachedNodes() throws InterruptedException {
+        var steps = new ManualLoop<CsiVolumeId>(attacher, term);
+        for (long seen = 0; seen != server.revision(); ) {
+            seen = server.revision();
+            awaitCaches();
+            steps.wake(ID);
+        }
+        return server.stored(VolumeAttachment.class).stream()
+                .map(one -> one.getSpec().getNodeName())
+                .toList();
     }
 
     private void startWithoutRevokingDriver() throws InterruptedException {
@@ -547,25 +706,34 @@ final class FencedFailoverTest {
             reconcileChanges(revision);
         }
         return (server.stored(Pod.class).isEmpty() ? "deleted" : "kept")
-                + (Tolerations.taints(node()).isEmpty() ? "" : ", tainted");
+                + (server.stored(Node.class).stream()
+                                .map(Tolerations::taints)
+                                .allMatch(List::isEmpty)
+                        ? ""
+                        : ", tainted");
     }
 
     private void reconcileChanges(long since) throws InterruptedException {
         for (long seen = since; seen != server.revision(); ) {
             seen = server.revision();
-            await().pollInterval(Duration.ofMillis(1))
-                    .atMost(Duration.ofMinutes(1))
-                    .until(
-                            () ->
-                                    caches.nodes().list().equals(server.stored(Node.class))
-                                            && caches.nodeLeases()
-                                                    .list()
-                                                    .equals(server.stored(Lease.class))
-                                            && caches.pods()
-                                                    .list()
-                                                    .equals(server.stored(Pod.class)));
+            awaitCaches();
             loop.wake("a");
         }
+    }
+
+    private void awaitCaches() {
+        await().pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofMinutes(1))
+                .until(
+                        () ->
+                                caches.nodes().list().equals(server.stored(Node.class))
+                                        && caches.nodeLeases()
+                                                .list()
+                                                .equals(server.stored(Lease.class))
+                                        && caches.pods().list().equals(server.stored(Pod.class))
+                                        && attachments
+                                                .list()
+                                                .equals(server.stored(VolumeAttachment.class)));
     }
 
     private Node node() {

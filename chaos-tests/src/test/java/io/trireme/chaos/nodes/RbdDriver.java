@@ -61,8 +61,8 @@ final class RbdDriver extends NodeGrpc.NodeImplBase {
                 echo '{"apiVersion": "storage.k8s.io/v1", "kind": "CSIDriver", "metadata": {"name": "%s"}, "spec": {}}' | kubectl create -f -
                 kubectl create secret generic ceph --from-literal=userID=admin --from-literal=userKey=$(ceph-authtool --gen-print-key)
                 cat >/root/attacher <<'END'
-                kubectl get volumeattachments --watch -o name | while read -r name; do
-                  kubectl patch $name --subresource=status --type=merge -p '{"status": {"attached": true}}'
+                kubectl get volumeattachments --watch --output-watch-events --no-headers | while read -r event name _; do
+                  [ $event != ADDED ] || kubectl patch volumeattachment $name --subresource=status --type=merge -p '{"status": {"attached": true}}'
                 done
                 END
                 systemd-run -E HOME -E KUBECONFIG -p Restart=always -p RestartSec=3 sh /root/attacher"""

@@ -11,8 +11,11 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachmentBuilder;
 import io.trireme.api.pod.FencedPods;
+import io.trireme.api.pod.PodStates;
 import io.trireme.api.pod.VolumeProof;
 import io.trireme.api.volume.CsiVolumeId;
+import io.trireme.client.DeleteOptions;
+import io.trireme.client.ListOptions;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.client.ResourceClient;
@@ -52,6 +55,7 @@ public final class AttachDetachLoop {
     private static final Duration RECHECK = Duration.ofSeconds(15);
 
     private final AttachmentCaches caches;
+    private final FencedVolumes fenced;
     private final LeaderTerm term;
     private final ResourceClient<Node> nodes;
     private final ResourceClient<VolumeAttachment> attachments;
@@ -62,6 +66,7 @@ public final class AttachDetachLoop {
 
     private AttachDetachLoop(AttachmentCaches caches, LeaderTerm term) {
         this.caches = caches;
+        this.fenced = new FencedVolumes(caches.claims(), caches.volumes(), caches.drivers());
         this.term = term;
         this.nodes = term.client().resource(Node.class);
         this.attachments = term.client().resource(VolumeAttachment.class);
@@ -104,6 +109,7 @@ public final class AttachDetachLoop {
             }
             switch (step) {
                 case NONE, WAIT_FOR_UNMOUNT -> {}
+                case CANCEL_RELEASE -> annotate(state, FencedVolumes.RELEASED, Optional.empty());
                 case ATTACH -> attach(state, name(volumes));
                 case WAIT_FOR_OTHER_NODE -> reportMultiAttach(state, states, name(volumes));
                 case WAIT_FOR_ATTACHER -> reportAttachError(state, name(volumes));
@@ -164,7 +170,7 @@ public final class AttachDetachLoop {
     }
 
     private boolean shouldNeedProof(AttachmentState state) {
-        var fenced = new FencedVolumes(caches.claims(), caches.volumes(), caches.drivers());
+
         return state.pods().stream().anyMatch(FencedPods::isRequested)
                 && caches.volumesOf(state.volume()).stream()
                         .anyMatch(volume -> fenced.proof(volume) == VolumeProof.UNSTAGE_OR_RESET);
@@ -174,14 +180,17 @@ public final class AttachDetachLoop {
     private void updateMark(AttachmentState state) throws InterruptedException {
         boolean wanted = shouldNeedProof(state);
         if (wanted != state.needsProof()) {
-            var patch = JsonNodeFactory.instance.objectNode();
-            patch.putObject("metadata")
-                    .putObject("annotations")
-                    .put(NEEDS_PROOF, wanted ? "true" : null);
-            VolumeAttachment _ =
-                    attachments.patch(
-                            ObjectKey.of(state.attachment().orElseThrow()), PatchType.MERGE, patch);
+            annotate(state, NEEDS_PROOF, Optional.of("true").filter(_ -> wanted));
         }
+    }
+
+    private void annotate(AttachmentState state, String key, Optional<String> value)
+            throws InterruptedException {
+        var patch = JsonNodeFactory.instance.objectNode();
+        patch.putObject("metadata").putObject("annotations").put(key, value.orElse(null));
+        VolumeAttachment _ =
+                attachments.patch(
+                        ObjectKey.of(state.attachment().orElseThrow()), PatchType.MERGE, patch);
     }
 
     private void listAsAttached(AttachmentState state, String volume) throws InterruptedException {
@@ -217,6 +226,13 @@ public final class AttachDetachLoop {
         if (AttachmentPlan.next(state, false, unwantedFor) != Step.DETACH) {
             return;
         }
+        if (state.mayBeMounted() && state.isReleased()) {
+            if (!hasUnseenPod(state)) {
+                VolumeAttachment released = state.attachment().orElseThrow();
+                boolean _ = attachments.delete(released, DeleteOptions.onlyVersion(released));
+            }
+            return;
+        }
         if (state.mayBeMounted()) {
             log.atWarn()
                     .addKeyValue("volume", state.volume().uniqueName())
@@ -225,6 +241,18 @@ public final class AttachDetachLoop {
                     .log("force detaching a volume that may still be mounted");
         }
         attachments.delete(state.attachment().orElseThrow());
+    }
+
+    /**
+     * The node's report may be for a new pod, which mounted the volume while it was still listed.
+     */
+    private boolean hasUnseenPod(AttachmentState state) throws InterruptedException {
+        var onNode = new ListOptions("", "spec.nodeName=" + state.nodeName(), 0, "");
+        return term.client().resource(Pod.class).list("", onNode).items().stream()
+                .filter(pod -> !PodStates.finished(pod))
+                .flatMap(fenced::of)
+                .flatMap(FencedVolumes::csiName)
+                .anyMatch(state.volume().uniqueName()::equals);
     }
 
     private void reportAttachError(AttachmentState state, String volume) {
@@ -247,6 +275,12 @@ public final class AttachDetachLoop {
     /** Pods of other namespaces are not named. */
     private void reportMultiAttach(
             AttachmentState state, List<AttachmentState> all, String volume) {
+        String remedy =
+                all.stream()
+                        .filter(AttachmentState::isStranded)
+                        .findFirst()
+                        .map(AttachDetachLoop::remedy)
+                        .orElse("");
         for (Pod pod : state.pods()) {
             List<String> users =
                     all.stream()
@@ -267,7 +301,13 @@ public final class AttachDetachLoop {
                     .warning(
                             pod,
                             "FailedAttachVolume",
-                            "Multi-Attach error for volume \"" + volume + "\" " + problem);
+                            "Multi-Attach error for volume \"" + volume + "\" " + problem + remedy);
         }
+    }
+
+    private static String remedy(AttachmentState stranded) {
+        String node = stranded.nodeName();
+        return ". Node %s could still write it. Once that machine is off, run: kubectl delete volumeattachment %s"
+                .formatted(node, stranded.volume().attachmentName(node));
     }
 }

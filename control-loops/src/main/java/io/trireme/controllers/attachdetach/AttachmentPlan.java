@@ -9,6 +9,8 @@ final class AttachmentPlan {
 
     enum Step {
         NONE,
+        /** A new pod needs a volume that the fence has released. */
+        CANCEL_RELEASE,
         ATTACH,
         /** The volume allows one node, and another has it. */
         WAIT_FOR_OTHER_NODE,
@@ -26,6 +28,9 @@ final class AttachmentPlan {
      * @param unwantedFor the time since the node's last pod stopped needing the volume
      */
     static Step next(AttachmentState state, boolean heldElsewhere, Duration unwantedFor) {
+        if (state.isReleaseOutdated()) {
+            return Step.CANCEL_RELEASE;
+        }
         if (state.node().filter(node -> !AttachmentState.isManaged(node)).isPresent()) {
             return Step.NONE;
         }
@@ -51,6 +56,7 @@ final class AttachmentPlan {
         }
         boolean forced =
                 state.isOutOfService()
+                        || state.isReleased()
                         || (!state.isNodeReady()
                                 && !state.needsProof()
                                 && unwantedFor.compareTo(UNMOUNT_WAIT_MAX) >= 0);

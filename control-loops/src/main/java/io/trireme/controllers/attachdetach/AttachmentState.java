@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachmentStatus;
 import io.trireme.api.pod.FencedPods;
 import io.trireme.api.volume.CsiVolumeId;
+import io.trireme.controllers.volume.FencedVolumes;
 
 import java.util.List;
 import java.util.Optional;
@@ -97,5 +98,41 @@ record AttachmentState(
                 .map(one -> one.getMetadata().getAnnotations())
                 .filter(annotations -> annotations.containsKey(NEEDS_PROOF))
                 .isPresent();
+    }
+
+    /**
+     * Whether the fence has proven that the node cannot write the volume, and its pods are gone.
+     */
+    boolean isReleased() {
+        return pods.isEmpty() && findRelease().isPresent();
+    }
+
+    /** Whether a pod that the fence's proof does not cover may mount the volume. */
+    boolean isReleaseOutdated() {
+        return findRelease()
+                .filter(
+                        revoked ->
+                                !pods.stream()
+                                        .map(pod -> pod.getMetadata().getUid())
+                                        .allMatch(revoked::contains))
+                .isPresent();
+    }
+
+    /** Whether only the node's return or an operator can free the volume. */
+    boolean isStranded() {
+        return needsProof()
+                && pods.isEmpty()
+                && mayBeMounted()
+                && !isNodeReady()
+                && !isReleased()
+                && !isOutOfService()
+                && !isDetaching();
+    }
+
+    private Optional<List<String>> findRelease() {
+        return attachment
+                .map(one -> one.getMetadata().getAnnotations())
+                .map(annotations -> annotations.get(FencedVolumes.RELEASED))
+                .map(uids -> List.of(uids.split(",", -1)));
     }
 }

@@ -88,9 +88,8 @@ public final class FailoverObstacles {
     }
 
     /** Whether the expiry of the Lease is enough to take a pod's volume from its node. */
-    public static boolean isProvenByExpiry(
-            VolumeProof proof, String podUid, FenceDeclaration declaration) {
-        return proof != VolumeProof.UNSTAGE_OR_RESET || declaration.guarded().contains(podUid);
+    public static boolean isProvenByExpiry(VolumeProof proof, String podUid, Set<String> guarded) {
+        return proof != VolumeProof.UNSTAGE_OR_RESET || guarded.contains(podUid);
     }
 
     private Optional<String> findTieToNode(Pod pod, List<PersistentVolume> volumes) {
@@ -137,12 +136,16 @@ public final class FailoverObstacles {
         }
         for (PersistentVolume volume : volumes) {
             VolumeProof proof = VolumeProof.of(volume, cluster::findDriver);
-            if (!isProvenByExpiry(proof, uid(pod), declaration) && !isReportedUnstaged(volume)) {
+            if (!isProvenByExpiry(proof, uid(pod), declaration.guarded())
+                    && !isReportedUnstaged(volume)) {
                 return Optional.of(unproven(name(volume)) + driverRemedy(volume));
             }
         }
         return PodClaims.volumes(pod).stream()
-                .filter(inline -> !isProvenByExpiry(VolumeProof.of(inline), uid(pod), declaration))
+                .filter(
+                        inline ->
+                                !isProvenByExpiry(
+                                        VolumeProof.of(inline), uid(pod), declaration.guarded()))
                 .findFirst()
                 .map(inline -> unproven(inline.getName()));
     }

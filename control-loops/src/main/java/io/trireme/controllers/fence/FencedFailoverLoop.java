@@ -1,7 +1,5 @@
 package io.trireme.controllers.fence;
 
-import static io.trireme.controllers.fence.FailoverObstacles.isProvenByExpiry;
-
 import com.codahale.metrics.MetricRegistry;
 
 import io.fabric8.kubernetes.api.model.Node;
@@ -29,24 +27,18 @@ import io.trireme.controllers.loop.Handlers;
 import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.QueueLoop;
 import io.trireme.controllers.volume.FencedVolumes;
-import io.trireme.controllers.workload.PodDisruption;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /** Moves the fenced pods of a node that has stopped renewing its Lease. A key is a node's name. */
 public final class FencedFailoverLoop {
@@ -60,9 +52,6 @@ public final class FencedFailoverLoop {
 
     /** The scheduler must have seen the taint before it sees a replacement. */
     private static final Duration TAINT_LEAD = Duration.ofSeconds(3);
-
-    private static final PodDisruption DISRUPTION =
-            new PodDisruption("DeletionByFence", "The node stopped the pod when its Lease expired");
 
     private static final Obstacle NODE_DELETED =
             new Obstacle(
@@ -114,7 +103,12 @@ public final class FencedFailoverLoop {
                     }
                 };
         caches.pods().addIndex(FENCED, FencedFailoverLoop::fencedOn);
-        caches.nodes().addHandler(Handlers.each(byNode));
+        caches.nodes()
+                .addHandler(
+                        Handlers.of(
+                                byNode,
+                                (_, node) -> byNode.accept(node),
+                                deleted -> queue.add(deleted.getMetadata().getName())));
         caches.pods().addHandler(Handlers.bothStates(byPod));
         caches.nodeLeases().addHandler(Handlers.bothStates(byLease));
         return QueueLoop.of(
@@ -146,8 +140,9 @@ public final class FencedFailoverLoop {
         String version = lease.map(one -> one.getMetadata().getResourceVersion()).orElse("");
         SilenceState silence =
                 silences.getOrDefault(name, SilenceState.begin(version, now)).observe(version, now);
+        List<Pod> unfinished = caches.pods().byIndex(FENCED, name);
         List<Pod> fenced =
-                caches.pods().byIndex(FENCED, name).stream()
+                unfinished.stream()
                         .filter(pod -> !declaration.revoked().contains(uid(pod)))
                         .toList();
         if (fenced.isEmpty()) {
@@ -176,7 +171,12 @@ public final class FencedFailoverLoop {
             }
             throw e;
         }
-        removeRevoked(name, declaration);
+        if (!declaration.isEmpty()) {
+            new RevokedPods(caches, volumes, term).remove(lease.orElseThrow());
+            if (node.isEmpty() && unfinished.isEmpty()) {
+                deleteIfOrphaned(lease.orElseThrow());
+            }
+        }
         if (fenced.isEmpty()) {
             return Optional.empty();
         }
@@ -188,9 +188,13 @@ public final class FencedFailoverLoop {
 
     private Optional<Obstacle> findObstacle(
             Pod pod, Optional<Node> node, FenceDeclaration declaration) {
-        return node.isEmpty() && volumes.needsProofFromNode(pod)
-                ? Optional.of(NODE_DELETED)
-                : new FailoverObstacles(declaration, cluster, Optional.empty()).find(pod);
+        return new FailoverObstacles(declaration, cluster, Optional.empty())
+                .find(pod)
+                .map(
+                        found ->
+                                node.isEmpty() && volumes.needsProofFromNode(pod)
+                                        ? NODE_DELETED
+                                        : found);
     }
 
     private static Optional<List<String>> volumesInUse(Optional<Node> node) {
@@ -201,7 +205,7 @@ public final class FencedFailoverLoop {
     private void revoke(Lease silent, FenceDeclaration declaration, List<Pod> pods)
             throws InterruptedException {
         Lease revoked = ObjectCodec.copy(silent);
-        declaration.revoke(pods.stream().map(FencedFailoverLoop::uid).toList()).writeTo(revoked);
+        Revocations.add(revoked, pods.stream().map(FencedFailoverLoop::uid).toList());
         Lease _ = term.client().resource(Lease.class).update(revoked);
         String node = silent.getMetadata().getName();
         for (Pod pod : pods) {
@@ -218,71 +222,29 @@ public final class FencedFailoverLoop {
         }
     }
 
-    /** The volumes go first: once the pod is gone, nothing would repeat that step. */
-    private void removeRevoked(String node, FenceDeclaration declaration)
-            throws InterruptedException {
-        if (declaration.revoked().isEmpty()) {
-            return;
-        }
-        Map<Boolean, List<Pod>> byRevoked =
-                caches.pods().byIndex(ClusterCaches.NODE, node).stream()
-                        .collect(
-                                Collectors.partitioningBy(
-                                        pod -> declaration.revoked().contains(uid(pod))));
-        var unused = new TreeSet<String>();
-        for (Pod pod : byRevoked.get(true)) {
-            volumes.of(pod)
-                    .filter(one -> isProvenByExpiry(volumes.proof(one), uid(pod), declaration))
-                    .flatMap(FencedVolumes::csiName)
-                    .forEach(unused::add);
-        }
-        byRevoked.get(false).stream()
-                .filter(pod -> !PodStates.finished(pod))
-                .flatMap(volumes::of)
-                .flatMap(FencedVolumes::csiName)
-                .forEach(unused::remove);
-        releaseVolumes(node, unused);
-        ResourceClient<Pod> pods = term.client().resource(Pod.class);
-        for (Pod pod : byRevoked.get(true)) {
-            if (!PodStates.finished(pod)) {
-                PodDisruption.fail(pods, pod, Optional.of(DISRUPTION), term.clock().instant());
-            }
-            if (!Objects.equals(pod.getMetadata().getDeletionGracePeriodSeconds(), 0L)) {
-                boolean _ =
-                        pods.delete(pod, DeleteOptions.onlyUid(uid(pod)).withGracePeriodSeconds(0));
-            }
-        }
-    }
-
-    /** The attach/detach controller detaches a volume that no pod needs and no node has in use. */
-    private void releaseVolumes(String name, Set<String> unused) throws InterruptedException {
-        Optional<Node> node = unused.isEmpty() ? Optional.empty() : nodes.find("", name);
-        var inUse = new ArrayList<>(volumesInUse(node).orElse(List.of()));
-        if (inUse.removeAll(unused)) {
-            Node _ =
-                    nodes.patchStatus(
-                            ObjectKey.clusterScoped(name),
-                            PatchType.MERGE,
-                            patch(node.orElseThrow(), "status", Map.of("volumesInUse", inUse)));
+    /**
+     * A Lease that lists fenced pods has no owner, so that its promises outlive the Node. A revoked
+     * guard stays for good: a machine that joins again must read it before it stages anything.
+     */
+    private void deleteIfOrphaned(Lease lease) throws InterruptedException {
+        String name = lease.getMetadata().getName();
+        if (Revocations.guardedIn(lease).isEmpty() && nodes.find("", name).isEmpty()) {
+            boolean _ =
+                    term.client()
+                            .resource(Lease.class)
+                            .delete(lease, DeleteOptions.onlyVersion(lease));
         }
     }
 
     private void taint(Node node, List<Taint> taints) throws InterruptedException {
         if (!taints.equals(Tolerations.taints(node))) {
+            var version = Map.of("resourceVersion", node.getMetadata().getResourceVersion());
             Node _ =
                     nodes.patch(
                             ObjectKey.of(node),
                             PatchType.MERGE,
-                            patch(node, "spec", Map.of("taints", taints)));
+                            Map.of("metadata", version, "spec", Map.of("taints", taints)));
         }
-    }
-
-    private static Map<String, Object> patch(Node read, String field, Object value) {
-        return Map.of(
-                "metadata",
-                Map.of("resourceVersion", read.getMetadata().getResourceVersion()),
-                field,
-                value);
     }
 
     private static String uid(Pod pod) {

@@ -106,7 +106,10 @@ public final class PodGcLoop {
         }
     }
 
-    /** The machine of a deleted Node may still write, and its promises went with its Lease. */
+    /**
+     * The machine of a deleted Node may still write. Only a revocation in its Lease moves such a
+     * pod.
+     */
     private boolean lacksProof(Pod pod) {
         return FencedPods.isRequested(pod)
                 && !PodStates.finished(pod)

@@ -20,6 +20,12 @@ public record FencedVolumes(
         Informer<PersistentVolumeClaim> claims,
         Informer<PersistentVolume> volumes,
         Informer<CSIDriver> drivers) {
+    /**
+     * On a VolumeAttachment: the uids of revoked pods, and the proof that their node cannot write
+     * the volume. It holds whatever becomes of the Node, until another pod needs the volume there.
+     */
+    public static final String RELEASED = "trireme.io/released-by-fence";
+
     public static FencedVolumes from(RequiredInformers informers) {
         return new FencedVolumes(
                 informers.informer(PersistentVolumeClaim.class),

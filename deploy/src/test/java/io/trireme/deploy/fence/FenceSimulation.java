@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.trireme.api.pod.VolumeProof;
 import io.trireme.client.lease.FenceDeclaration;
+import io.trireme.controllers.fence.Revocations;
 import io.trireme.controllers.fence.SilenceState;
 import io.trireme.node.kubelet.fence.FenceState;
 
@@ -48,6 +49,8 @@ final class FenceSimulation {
         HUNG_UNMOUNT_COUNTS_AS_DONE(Harm.LATE_WRITE),
         NEXT_AGENT_FORGETS_THE_GUARDS(Harm.LATE_WRITE),
         NODE_STAGES_WITHOUT_A_DEADLINE(Harm.LATE_WRITE),
+        LEASE_GOES_WITH_ITS_NODE(Harm.STRANDED_VOLUME),
+        RENEWAL_ERASES_THE_PROOF(Harm.STRANDED_VOLUME),
         AGENT_NEVER_UNSTAGES(Harm.WRONG_RESET),
         SHUTDOWN_LEAVES_THE_WATCHDOG_RUNNING(Harm.WRONG_RESET);
 
@@ -66,6 +69,8 @@ final class FenceSimulation {
         REVOKED_POD_RUNS,
         LATE_WRITE,
         WRONG_RESET,
+        /** A guarded pod's volume waits for its node or for an operator. */
+        STRANDED_VOLUME,
         NO_RECOVERY
     }
 
@@ -83,7 +88,8 @@ final class FenceSimulation {
         SETTING,
         STORAGE_LOSS,
         BUSY_WATCHDOG,
-        SHUTDOWN
+        SHUTDOWN,
+        NODE_DELETION
     }
 
     /** Only {@link #ALL_FAULTS} may reset the machine. */
@@ -134,6 +140,9 @@ final class FenceSimulation {
         boolean exists = true;
         boolean revoked;
 
+        /** Whether it was revoked with a guard, and its VolumeAttachment lacks that proof. */
+        boolean awaitsRelease;
+
         /** As the node sees them. */
         boolean annotated = true;
 
@@ -153,6 +162,7 @@ final class FenceSimulation {
     private int resets;
     private int podsCreated;
     private Lease stored;
+    private Set<String> storedProofs = Set.of();
 
     private final double nodeRate;
     private final int killDelay;
@@ -161,6 +171,7 @@ final class FenceSimulation {
     private OptionalLong shutdownAt = OptionalLong.empty();
     private long bootedAt;
     private long partitionedUntil;
+    private long nodeDeletedUntil;
     private long slowUntil;
     private long agentPausedUntil;
     private long enforcerFileStalledUntil;
@@ -185,7 +196,7 @@ final class FenceSimulation {
         this.nodeRate = random.nextDouble(0.976, 1.024);
         this.controllerRate = random.nextDouble(0.976, 1.024);
         this.killDelay = random.nextInt(1800);
-        this.stored = lease(0, FenceDeclaration.NONE);
+        this.stored = emptyLease();
         this.cached = stored;
     }
 
@@ -242,6 +253,9 @@ final class FenceSimulation {
             if (pod.getValue().revoked && volumes.isStaged(pod.getKey())) {
                 return Optional.of(Harm.LATE_WRITE);
             }
+            if (pod.getValue().awaitsRelease && !storedProofs.contains(pod.getKey())) {
+                return Optional.of(Harm.STRANDED_VOLUME);
+            }
         }
         return Optional.of(Harm.WRONG_RESET)
                 .filter(_ -> resets > 0 && scenario != Scenario.ALL_FAULTS);
@@ -286,11 +300,21 @@ final class FenceSimulation {
                 volumes.loseStorage(uptime() + length);
                 partitionedUntil = random.nextBoolean() ? until : partitionedUntil;
             }
+            case NODE_DELETION -> deleteNode(until);
             case BUSY_WATCHDOG -> volumes.occupyWatchdog(uptime() + 3L * length);
             case SHUTDOWN -> {
                 agent.beginShutdown();
                 shutdownAt = OptionalLong.of(now);
             }
+        }
+    }
+
+    /** The deletion revokes the node's certificate, until the machine joins again. */
+    private void deleteNode(long until) {
+        nodeDeletedUntil = until;
+        partitionedUntil = until;
+        if (bug == Bug.LEASE_GOES_WITH_ITS_NODE) {
+            store(emptyLease());
         }
     }
 
@@ -451,7 +475,7 @@ final class FenceSimulation {
         FenceState.Renewal renewal = agent.prepare(revoked, uptime());
         overNetwork(
                 () -> {
-                    if (version(read) == version(stored)) {
+                    if (version(read) == version(stored) && now >= nodeDeletedUntil) {
                         commit(
                                 bug == Bug.NEXT_AGENT_DECLARES_THE_SHORT_TIME_AT_ONCE
                                         ? withTime(renewal.declaration(), renewal.duration())
@@ -489,16 +513,19 @@ final class FenceSimulation {
                 };
         List<String> movable = left.isPositive() ? List.of() : movable(declaration);
         if (!movable.isEmpty()) {
-            long precondition = version(cached);
-            after(delay(), () -> revoke(precondition, declaration, movable));
+            Lease silent = cached;
+            after(delay(), () -> revoke(silent, movable));
         }
         for (String uid : declaration.revoked()) {
             if (pods.containsKey(uid) && random.nextInt(20) == 0) {
+                Pod pod = pods.get(uid);
+                boolean proven = Revocations.guardedIn(cached).contains(uid);
                 after(
                         delay(),
-                        () ->
-                                Optional.ofNullable(pods.get(uid))
-                                        .ifPresent(pod -> pod.exists = false));
+                        () -> {
+                            pod.awaitsRelease &= !proven;
+                            pod.exists = false;
+                        });
             }
         }
     }
@@ -509,7 +536,8 @@ final class FenceSimulation {
                 .filter(
                         uid ->
                                 bug == Bug.LEADER_TAKES_ANY_DETACH_FOR_A_PROOF
-                                        || isProvenByExpiry(pods.get(uid).proof, uid, declaration))
+                                        || isProvenByExpiry(
+                                                pods.get(uid).proof, uid, declaration.guarded()))
                 .toList();
     }
 
@@ -518,20 +546,34 @@ final class FenceSimulation {
                 stopWithin, declaration.pods(), declaration.revoked(), declaration.guarded());
     }
 
-    private void revoke(long precondition, FenceDeclaration declaration, List<String> uids) {
-        if (precondition == version(stored) || bug == Bug.REVOCATION_HAS_NO_PRECONDITION) {
-            trace.add(now + ": revoked " + uids);
-            revocations++;
-            Set<String> guarded = declaration.guarded();
-            volumesMoved += (int) uids.stream().filter(guarded::contains).count();
-            commit(declaration.revoke(uids));
-            uids.stream().filter(pods::containsKey).forEach(uid -> pods.get(uid).revoked = true);
+    private void revoke(Lease silent, List<String> uids) {
+        if (version(silent) != version(stored) && bug != Bug.REVOCATION_HAS_NO_PRECONDITION) {
+            return;
+        }
+        trace.add(now + ": revoked " + uids);
+        revocations++;
+        Lease next = copy(silent);
+        Revocations.add(next, uids);
+        store(next);
+        for (String uid : uids.stream().filter(pods::containsKey).toList()) {
+            Pod pod = pods.get(uid);
+            pod.revoked = true;
+            pod.awaitsRelease = FenceDeclaration.of(silent).guarded().contains(uid);
+            volumesMoved += pod.awaitsRelease ? 1 : 0;
         }
     }
 
     private void commit(FenceDeclaration declaration) {
-        Lease next = lease(version(stored) + 1, declaration);
+        Lease next = bug == Bug.RENEWAL_ERASES_THE_PROOF ? emptyLease() : copy(stored);
+        declaration.writeTo(next);
+        store(next);
+    }
+
+    private void store(Lease next) {
+        next.getMetadata().setResourceVersion(Long.toString(version(stored) + 1));
         stored = next;
+        storedProofs =
+                FenceDeclaration.revokedIn(next).isEmpty() ? Set.of() : Revocations.guardedIn(next);
         after(delay(), () -> updateCache(next));
     }
 
@@ -543,12 +585,17 @@ final class FenceSimulation {
     }
 
     /** The node's wall clock stands still, since nothing may depend on it. */
-    private static Lease lease(long version, FenceDeclaration declaration) {
+    private static Lease emptyLease() {
         var lease = new Lease();
         lease.setMetadata(new ObjectMeta());
-        lease.getMetadata().setResourceVersion(Long.toString(version));
-        declaration.writeTo(lease);
+        lease.getMetadata().setResourceVersion("0");
         return lease;
+    }
+
+    private static Lease copy(Lease lease) {
+        Lease copy = emptyLease();
+        copy.getMetadata().getAnnotations().putAll(lease.getMetadata().getAnnotations());
+        return copy;
     }
 
     private static long version(Lease lease) {

@@ -52,7 +52,9 @@ final class FenceSimulationTest {
                     case AGENT_NEVER_UNSTAGES -> Scenario.LOST_CONTROL_PLANE;
                     case SHUTDOWN_LEAVES_THE_WATCHDOG_RUNNING -> Scenario.MAINTENANCE;
                     default ->
-                            bug.harm == Harm.LATE_WRITE ? Scenario.ALL_FAULTS : Scenario.NO_VOLUMES;
+                            bug.harm == Harm.REVOKED_POD_RUNS
+                                    ? Scenario.NO_VOLUMES
+                                    : Scenario.ALL_FAULTS;
                 };
 
         assertTrue(

@@ -219,7 +219,9 @@ public final class Leave {
                         agent ->
                                 machine.result(
                                         "The cluster keeps this node. If no machine will use its name, run: kubectl delete node "
-                                                + agent.nodeName()));
+                                                + agent.nodeName()
+                                                + "\n"
+                                                + RejoinCommands.FENCED_POD_REMEDY));
     }
 
     private void planServer(ServerConfig server, Optional<NodeRemoval> node)

@@ -21,6 +21,10 @@ import java.util.TreeMap;
  */
 public record RejoinCommands(
         SortedMap<String, String> formerServers, String server, String worker) {
+    /** Follows each advice to delete a Node. */
+    static final String FENCED_POD_REMEDY =
+            "If a fenced pod then stays with the Event FailoverImpossible, power its machine off, delete the pod with --force, and delete its VolumeAttachments.";
+
     private static final Duration LIFETIME = Duration.ofHours(24);
 
     static RejoinCommands create(
@@ -69,7 +73,8 @@ public record RejoinCommands(
                     %s
 
                 The tokens expire in %d hours.
-                For a machine that will not return, run: kubectl delete node NAME"""
-                        .formatted(server, worker, LIFETIME.toHours());
+                For a machine that will not return, run: kubectl delete node NAME
+                %s"""
+                        .formatted(server, worker, LIFETIME.toHours(), FENCED_POD_REMEDY);
     }
 }

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseSpec;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ResourceClient;
+import io.trireme.client.lease.FenceDeclaration;
 
 import java.time.InstantSource;
 import java.time.ZoneOffset;
@@ -36,7 +37,9 @@ public final class NodeLease {
         this.clock = clock;
     }
 
-    /** Renews the Lease, or creates it. The Node with this uid owns it. */
+    /**
+     * Renews the Lease, or creates it. The Node with this uid owns it, unless it lists fenced pods.
+     */
     public void renew(String nodeUid) throws InterruptedException {
         renew(nodeUid, DURATION_SECONDS, LeaseExtension.NONE);
     }
@@ -85,6 +88,11 @@ public final class NodeLease {
         lease.getSpec().setLeaseDurationSeconds(durationSeconds);
         lease.getSpec().setRenewTime(ZonedDateTime.ofInstant(clock.instant(), ZoneOffset.UTC));
         Runnable confirmed = extension.prepare(lease);
+        if (!FenceDeclaration.of(lease).isEmpty()) {
+            // The promises must outlive the Node. The fenced failover controller deletes this
+            // Lease.
+            lease.getMetadata().setOwnerReferences(List.of());
+        }
         known = Optional.of(stored.isPresent() ? leases.update(lease) : leases.create(lease));
         confirmed.run();
     }
