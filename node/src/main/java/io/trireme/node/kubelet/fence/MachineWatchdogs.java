@@ -22,7 +22,7 @@ public final class MachineWatchdogs implements WatchdogSource {
     private static final Logger log = LoggerFactory.getLogger(MachineWatchdogs.class);
 
     /** The time to unstage, which every failover of a guarded pod also waits for. */
-    private static final Duration SOFTDOG_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration SOFTDOG_TIMEOUT = Duration.ofSeconds(12);
 
     /** PROC_PID_INIT_INO, which is the same on every Linux. */
     private static final String INITIAL_PID_NAMESPACE = "pid:[4026531836]";

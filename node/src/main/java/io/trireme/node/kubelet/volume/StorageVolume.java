@@ -1,14 +1,17 @@
 package io.trireme.node.kubelet.volume;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeDevice;
 import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.trireme.api.pod.FencedPods;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.retry.Backoff;
 import io.trireme.node.kubelet.plugin.PluginException;
 import io.trireme.node.kubelet.pod.PodContainer;
 import io.trireme.node.kubelet.stats.FsStats;
+import io.trireme.node.task.Deadline;
 import io.trireme.node.task.Tasks;
 import io.trireme.node.task.Wakeup;
 
@@ -28,7 +31,11 @@ import java.util.stream.Stream;
  */
 final class StorageVolume {
     private static final Logger log = LoggerFactory.getLogger(StorageVolume.class);
+    private static final Duration RETRY_MIN = Duration.ofMillis(500);
     private static final Duration RETRY_MAX = Duration.ofSeconds(30);
+
+    /** Storage refuses a mount for about this long after the previous node was lost. */
+    private static final Duration FAILOVER_TIME = Duration.ofMinutes(1);
 
     private final PodVolume use;
     private final List<Volume> volumes;
@@ -84,7 +91,8 @@ final class StorageVolume {
     }
 
     private Mounter mountEventually() throws InterruptedException {
-        var backoff = new Backoff(Duration.ofMillis(500), RETRY_MAX);
+        var backoff = new Backoff(RETRY_MIN, RETRY_MAX);
+        var start = Deadline.now();
         while (true) {
             try {
                 Mounter mounter = resolve();
@@ -93,8 +101,15 @@ final class StorageVolume {
             } catch (IOException | RuntimeException e) {
                 report(e);
             }
-            wakeup.await(backoff.next());
+            wakeup.await(retryDelay(use.pod(), start.elapsed(), backoff));
         }
+    }
+
+    /** A fenced pod backs off late, because each delay adds to its failover. */
+    static Duration retryDelay(Pod pod, Duration failingFor, Backoff backoff) {
+        return FencedPods.isRequested(pod) && failingFor.compareTo(FAILOVER_TIME) < 0
+                ? RETRY_MIN
+                : backoff.next();
     }
 
     private Mounter resolve() throws InterruptedException {

@@ -31,7 +31,7 @@ record Unstaging(String podUid, PodDirectory directory, CsiVolumes csi, VolumeFe
     private static final Logger log = LoggerFactory.getLogger(Unstaging.class);
 
     /** For all drivers of a guarded pod. The rest of the watchdog's timeout is for the unmount. */
-    private static final Duration DRIVER_TIMEOUT = Duration.ofSeconds(4);
+    private static final Duration DRIVER_TIMEOUT = Duration.ofSeconds(3);
 
     /**
      * Records the disks, and flushes a guarded pod's other volumes. It must precede every unmount.

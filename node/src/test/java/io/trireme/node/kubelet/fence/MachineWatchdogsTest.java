@@ -47,13 +47,13 @@ final class MachineWatchdogsTest {
 
     @Test
     void softdogIsLoadedOnceAndNeedsNoAttributes() throws Exception {
-        var softdog = new Watchdog(root.resolve("dev/watchdog1"), Duration.ofSeconds(15));
+        var softdog = new Watchdog(root.resolve("dev/watchdog1"), Duration.ofSeconds(12));
 
         assertEquals(softdog, require(MODPROBE));
         assertEquals(softdog, require(MODPROBE));
 
         assertEquals(
-                List.of("modprobe --first-time softdog nowayout=0 soft_noboot=0 soft_margin=15"),
+                List.of("modprobe --first-time softdog nowayout=0 soft_noboot=0 soft_margin=12"),
                 Files.readAllLines(root.resolve("calls")));
     }
 
