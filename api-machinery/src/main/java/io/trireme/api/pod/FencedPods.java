@@ -3,6 +3,8 @@ package io.trireme.api.pod;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 
+import java.util.Set;
+
 /** The pods that opt in to fenced failover: they stop when their node cannot renew its Lease. */
 public final class FencedPods {
     /** With the value {@link #FENCED}, this annotation opts a pod in. */
@@ -37,5 +39,12 @@ public final class FencedPods {
     public static boolean isRequested(Pod pod) {
         var annotations = pod.getMetadata().getAnnotations();
         return annotations != null && FENCED.equals(annotations.get(ANNOTATION));
+    }
+
+    /** Whether the pod has a controller that would create it again on another node. */
+    public static boolean isReplacedElsewhere(Pod pod) {
+        return pod.getMetadata().getOwnerReferences().stream()
+                .filter(owner -> Boolean.TRUE.equals(owner.getController()))
+                .anyMatch(owner -> !Set.of("DaemonSet", "Node").contains(owner.getKind()));
     }
 }

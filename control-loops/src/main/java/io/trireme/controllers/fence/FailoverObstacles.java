@@ -97,7 +97,7 @@ public final class FailoverObstacles {
         if (owner.isEmpty() && !PodStates.terminating(pod)) {
             return Optional.of("no controller would create it again");
         }
-        if (owner.filter(Set.of("DaemonSet", "Node")::contains).isPresent()) {
+        if (owner.isPresent() && !FencedPods.isReplacedElsewhere(pod)) {
             return Optional.of("a DaemonSet's pod or a static pod belongs to its node");
         }
         return volumes.stream()

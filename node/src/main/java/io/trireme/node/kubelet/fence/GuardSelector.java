@@ -2,6 +2,7 @@ package io.trireme.node.kubelet.fence;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.api.names.NodeAgentNames;
+import io.trireme.api.pod.FencedPods;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.node.NodeContext;
@@ -69,6 +70,9 @@ final class GuardSelector {
     }
 
     private Optional<Boolean> findNeed(Pod pod) throws InterruptedException {
+        if (!FencedPods.isReplacedElsewhere(pod)) {
+            return Optional.of(false);
+        }
         String uid = pod.getMetadata().getUid();
         if (!needs.containsKey(uid) || needs.get(uid).refresh().passed()) {
             try {

@@ -3,6 +3,8 @@ package io.trireme.node.kubelet.volume;
 import static java.util.Objects.requireNonNullElse;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeSelector;
+import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -16,6 +18,8 @@ import io.trireme.client.ObjectKey;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** A pod's PersistentVolumeClaim and its PersistentVolume. */
 record BoundClaim(PersistentVolumeClaim claim, PersistentVolume volume) {
@@ -78,13 +82,33 @@ record BoundClaim(PersistentVolumeClaim claim, PersistentVolume volume) {
     }
 
     boolean isReachableFrom(Node node) {
+        return findAffinity()
+                .map(terms -> terms.stream().anyMatch(term -> NodeSelectors.matches(term, node)))
+                .orElse(true);
+    }
+
+    /**
+     * Whether the volume is local, or its affinity names only this node. A node cannot list the
+     * others.
+     */
+    boolean isPinnedTo(String node) {
+        Predicate<NodeSelectorTerm> namesNode =
+                term ->
+                        Stream.concat(
+                                        term.getMatchExpressions().stream(),
+                                        term.getMatchFields().stream())
+                                .anyMatch(
+                                        is ->
+                                                "In".equals(is.getOperator())
+                                                        && is.getValues().equals(List.of(node)));
+        return volume.getSpec().getLocal() != null
+                || findAffinity().filter(terms -> terms.stream().allMatch(namesNode)).isPresent();
+    }
+
+    private Optional<List<NodeSelectorTerm>> findAffinity() {
         return Optional.ofNullable(volume.getSpec().getNodeAffinity())
                 .map(VolumeNodeAffinity::getRequired)
-                .map(
-                        required ->
-                                required.getNodeSelectorTerms().stream()
-                                        .anyMatch(term -> NodeSelectors.matches(term, node)))
-                .orElse(true);
+                .map(NodeSelector::getNodeSelectorTerms);
     }
 
     /** The annotation is the older form of the field, and overrides it. */

@@ -9,7 +9,7 @@ import java.util.Optional;
 public interface FencedVolumes {
     /**
      * Reads from the API whether one of the pod's volumes can move only after an unstaging or a
-     * reset.
+     * reset, and none keeps the pod on this node.
      */
     boolean needsGuard(Pod pod) throws InterruptedException;
 

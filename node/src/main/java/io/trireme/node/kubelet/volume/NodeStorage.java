@@ -2,6 +2,7 @@ package io.trireme.node.kubelet.volume;
 
 import io.fabric8.kubernetes.api.model.HostPathVolumeSource;
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeSpec;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
@@ -17,6 +18,7 @@ import io.trireme.node.kubelet.plugin.PluginRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -140,11 +142,23 @@ final class NodeStorage implements AutoCloseable {
                 podUid, new PodDirectory(root.own().resolve("pods"), podUid), csiVolumes, fence);
     }
 
-    VolumeProof readProof(Pod pod, Volume volume) throws InterruptedException {
-        if (BoundClaim.findName(pod, volume).isEmpty()) {
-            return VolumeProof.of(volume);
+    boolean needsGuard(Pod pod) throws InterruptedException {
+        var proofs = EnumSet.noneOf(VolumeProof.class);
+        for (Volume volume : pod.getSpec().getVolumes()) {
+            if (BoundClaim.findName(pod, volume).isEmpty()) {
+                proofs.add(VolumeProof.of(volume));
+                continue;
+            }
+            var bound = BoundClaim.read(context.client(), pod, volume);
+            if (bound.isPinnedTo(context.nodeName())) {
+                return false;
+            }
+            proofs.add(readProof(bound.volume()));
         }
-        var bound = BoundClaim.read(context.client(), pod, volume).volume();
+        return proofs.contains(VolumeProof.UNSTAGE_OR_RESET);
+    }
+
+    private VolumeProof readProof(PersistentVolume bound) throws InterruptedException {
         var csi = bound.getSpec().getCsi();
         Optional<CSIDriver> driver =
                 csi == null

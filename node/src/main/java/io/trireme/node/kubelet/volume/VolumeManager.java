@@ -3,7 +3,6 @@ package io.trireme.node.kubelet.volume;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
-import io.trireme.api.pod.VolumeProof;
 import io.trireme.node.NodeContext;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.plugin.PluginRegistry;
@@ -146,12 +145,7 @@ public final class VolumeManager implements FencedVolumes, AutoCloseable {
 
     @Override
     public boolean needsGuard(Pod pod) throws InterruptedException {
-        for (var volume : pod.getSpec().getVolumes()) {
-            if (storage.readProof(pod, volume) == VolumeProof.UNSTAGE_OR_RESET) {
-                return true;
-            }
-        }
-        return false;
+        return storage.needsGuard(pod);
     }
 
     @Override

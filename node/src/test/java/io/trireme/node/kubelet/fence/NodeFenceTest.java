@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.trireme.client.DeleteOptions;
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,7 +61,7 @@ final class NodeFenceTest {
 
     @BeforeEach
     void start() {
-        pod = node.server.add(FakeNode.pod("uid-1", "`nodeName`:`n1`"));
+        pod = node.server.add(podOwnedBy("StatefulSet", true));
         uid = pod.getMetadata().getUid();
     }
 
@@ -290,6 +293,28 @@ final class NodeFenceTest {
         assertTrue(node.events.getFirst().matches("Warning FenceUnguarded: .*no watchdog"));
         assertEquals(Set.of(), renew().guarded());
         assertTrue(mayStart());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DaemonSet,true", "StatefulSet,false"})
+    void podThatNothingWouldCreateElsewhereHasNoGuard(String kind, boolean controller)
+            throws Exception {
+        openGuarded();
+
+        fence.request(podOwnedBy(kind, controller));
+
+        eventually(() -> renew().guarded().isEmpty() && isWatchdogStopped());
+    }
+
+    private static Pod podOwnedBy(String kind, boolean controller) {
+        Pod owned = FakeNode.pod("uid-1", "`nodeName`:`n1`");
+        owned.getMetadata()
+                .getOwnerReferences()
+                .add(
+                        FakeNode.parse(
+                                OwnerReference.class,
+                                "{`kind`:`%s`,`controller`:%s}".formatted(kind, controller)));
+        return owned;
     }
 
     private static Node nodeWithFence(String setting) {

@@ -58,6 +58,20 @@ final class UnstagingScenarios implements AutoCloseable {
         assertEquals(2, driver.requests(Csi.NodeStageVolumeRequest.class).size());
     }
 
+    public void podWithAVolumeThatIsPinnedToItsNodeNeedsNoGuard() throws Exception {
+        String on =
+                "`csi`:{`driver`:`d.io`},`nodeAffinity`:{`required`:{`nodeSelectorTerms`:[{`matchExpressions`:[{`key`:`d.io/node`,`operator`:`In`,`values`:[%s]}]}]}}";
+        node.bind("local", "`local`:{`path`:`/disk`}");
+        node.bind("one", on.formatted("`n1`"));
+        node.bind("two", on.formatted("`n1`,`n2`"));
+
+        for (String claim : List.of("local", "one", "two")) {
+            Pod both = StorageNode.pod("b", claim, StorageNode.CONTAINER);
+            both.getSpec().getVolumes().addAll(0, pod.getSpec().getVolumes());
+            assertEquals(claim.equals("two"), node.volumes.needsGuard(both), claim);
+        }
+    }
+
     public void agentUnmountsForAHungDriverWhichFinishesLater() throws Exception {
         node.mount(pod);
         driver.hanging.add(Csi.NodeUnpublishVolumeRequest.class);
