@@ -264,8 +264,12 @@ public final class FenceState {
         return otherBootMillis - nowMillis;
     }
 
-    /** Has all further renewals ask for {@link #HANDOVER_DURATION}. */
+    /**
+     * Has all further renewals ask for {@link #HANDOVER_DURATION}, and withdraw the guards. They
+     * would reset the machine if no agent follows, or one that knows no guards.
+     */
     public void beginHandover(long nowMillis) {
+        withdrawGuards();
         handoverMillis = OptionalLong.of(handoverMillis.orElse(nowMillis));
     }
 

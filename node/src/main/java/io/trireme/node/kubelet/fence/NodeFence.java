@@ -112,23 +112,21 @@ public final class NodeFence implements LeaseExtension, AutoCloseable {
             state.beginHandover(Uptime.millis());
         }
         renewNow.run();
-        for (var end = Deadline.in(LeaseHandover.TIMEOUT);
-                !end.passed();
-                end.sleep(HANDOVER_POLL)) {
-            if (locked(state::isHandedOver)) {
-                log.atInfo()
-                        .addKeyValue("seconds", FenceState.HANDOVER_DURATION.toSeconds())
-                        .log("fenced pods run on while the agent is away");
-                if (guards.hasGuards()) {
-                    log.atWarn().log("the watchdog resets this machine unless an agent returns");
-                }
-                return;
-            }
+        var end = Deadline.in(LeaseHandover.TIMEOUT);
+        while (!locked(state::isHandedOver) && !end.passed()) {
+            end.sleep(HANDOVER_POLL);
         }
-        log.atWarn()
-                .addKeyValue("seconds", FenceState.DURATION.toSeconds())
-                .log("cannot extend the Lease; fenced pods stop unless an agent renews it in time");
-        // Without an agent to unstage them, the guarded pods would reset the machine.
+        if (locked(state::isHandedOver)) {
+            log.atInfo()
+                    .addKeyValue("seconds", FenceState.HANDOVER_DURATION.toSeconds())
+                    .log("fenced pods run on while the agent is away");
+        } else {
+            log.atWarn()
+                    .addKeyValue("seconds", FenceState.DURATION.toSeconds())
+                    .log(
+                            "cannot extend the Lease; fenced pods stop unless an agent renews it in time");
+        }
+        // A guard that no renewal has withdrawn would reset the machine.
         guards.endGuards();
     }
 

@@ -158,16 +158,7 @@ final class NodeFenceTest {
         open();
         fence.request(pod);
         awaitDeclared();
-        var handover =
-                new FutureTask<>(
-                        () -> {
-                            fence.handOver();
-                            return true;
-                        });
-        Thread.startVirtualThread(handover);
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> renew().stopWithin().toSeconds() == 90 && enforcersSecondsLeft() > 17);
-        assertTrue(handover.get());
+        handOver();
 
         fence.close();
 
@@ -261,6 +252,23 @@ final class NodeFenceTest {
     }
 
     @Test
+    void handoverStopsTheWatchdogUntilTheNextAgentRuns() throws Exception {
+        openGuarded();
+
+        handOver();
+
+        assertEquals(Set.of(), renew().guarded());
+        fence.close();
+        eventually(this::isWatchdogStopped);
+
+        open();
+        fence.request(pod);
+        awaitGuarded();
+        assertFalse(isWatchdogStopped());
+        assertEquals(0, volumes.attempts.get());
+    }
+
+    @Test
     void agentThatCannotHandOverUnstagesBeforeItStops() throws Exception {
         openGuarded();
 
@@ -332,6 +340,18 @@ final class NodeFenceTest {
         open();
         fence.request(pod);
         awaitGuarded();
+    }
+
+    private void handOver() throws Exception {
+        var handover =
+                new FutureTask<>(
+                        () -> {
+                            fence.handOver();
+                            return true;
+                        });
+        Thread.startVirtualThread(handover);
+        eventually(() -> renew().stopWithin().toSeconds() == 90 && enforcersSecondsLeft() > 17);
+        assertTrue(handover.get());
     }
 
     private FenceDeclaration awaitGuarded() {
