@@ -107,8 +107,90 @@ final class CephFailoverIT {
         }
     }
 
+    /**
+     * The database may restart, because the only server does. The check of a node would fail,
+     * because these have no pod network.
+     */
     @Test
     @Order(2)
+    void upgradeResetsNothing(@TempDir Path directory) throws Exception {
+        long before = resets();
+        Path next = new DebVariants(Path.of(System.getProperty("install.deb")), directory).next();
+        Files.copy(next, cluster.machines().file(CephCluster.SERVER, "/root/next.deb"));
+        Instance first = startWithWatchdog("upgrade");
+
+        try (var upgrade =
+                cluster.machines()
+                        .start(
+                                CephCluster.SERVER,
+                                "trireme upgrade apply /root/next.deb --skip-check --yes --allow-downtime")) {
+            upgrade.await(Duration.ofMinutes(30)).requireSuccess();
+        }
+
+        for (UmlMachine worker : cluster.workers()) {
+            worker.succeed("dpkg-query --show trireme | grep '[.]next$'");
+        }
+        assertEquals(first.podUid(), database.awaitCommit().podUid());
+        awaitGuard(first);
+        database.stopAndCheck();
+        assertEquals(before, resets());
+    }
+
+    @Test
+    @Order(3)
+    void agentRestartLostControlPlaneAndShutdownResetNothing() throws Exception {
+        long before = resets();
+        Instance first = startWithWatchdog("planned");
+        UmlMachine worker = cluster.worker(first.node());
+
+        worker.succeed("systemctl stop trireme-agent");
+        assertStaysOn(worker, Duration.ofSeconds(20));
+        worker.succeed("systemctl start trireme-agent");
+        awaitGuard(first);
+        assertEquals(first, database.awaitCommit());
+
+        cluster.succeed("systemctl stop trireme-server");
+        RbdDatabase.awaitUnmapped(worker);
+        assertStaysOn(worker, Duration.ofSeconds(20));
+        cluster.succeed("systemctl start trireme-server");
+        assertEquals(first.podUid(), database.awaitCommit().podUid());
+
+        awaitGuard(first);
+        // The shutdown may end the command before it has returned.
+        var _ = worker.type("systemctl poweroff");
+        await().until(() -> !worker.isOn());
+        assertEquals(before, resets());
+        Instance second = database.awaitCommit(next -> !next.node().equals(first.node()));
+        repair();
+
+        // The agent is away for longer than its handover and the watchdog's timeout together.
+        awaitGuard(second);
+        UmlMachine other = cluster.worker(second.node());
+        other.succeed("systemctl stop trireme-agent");
+        assertStaysOn(other, Duration.ofSeconds(110));
+        other.succeed("systemctl start trireme-agent");
+        database.stopAndCheck();
+    }
+
+    @Test
+    @Order(4)
+    void busyCoresResetNothing() throws Exception {
+        Instance first = startWithWatchdog("busy");
+        UmlMachine worker = cluster.worker(first.node());
+
+        worker.succeed(
+                "systemd-run --unit=busy sh -c 'for i in $(seq %d); do sha1sum /dev/zero & done; sleep infinity'"
+                        .formatted(Integer.getInteger("fence.busy.spinners", 4)));
+        assertStaysOn(worker, Duration.ofMinutes(Integer.getInteger("fence.busy.minutes", 30)));
+        awaitGuard(first);
+        worker.succeed("pgrep sha1sum; systemctl stop busy");
+
+        assertEquals(first, database.awaitCommit());
+        database.stopAndCheck();
+    }
+
+    @Test
+    @Order(5)
     void faultsLoseNoRowAndDamageNothing() throws Exception {
         var _ = startWithWatchdog("faults");
         int faults = Integer.getInteger("fence.faults", 12);
@@ -127,76 +209,6 @@ final class CephFailoverIT {
         }
         database.stopAndCheck();
         System.out.printf("%d faults, %d committed rows%n", faults, database.rows());
-    }
-
-    @Test
-    @Order(3)
-    void agentRestartLostControlPlaneAndShutdownResetNothing() throws Exception {
-        long before = resets();
-        Instance first = startWithWatchdog("planned");
-        UmlMachine worker = cluster.worker(first.node());
-
-        // The agent is away for longer than the Lease and the watchdog's timeout together.
-        worker.succeed("systemctl stop trireme-agent");
-        assertStaysOn(worker, Duration.ofSeconds(35));
-        worker.succeed("systemctl start trireme-agent");
-        assertStaysOn(worker, Duration.ofSeconds(75));
-        assertEquals(first, database.awaitCommit());
-
-        cluster.succeed("systemctl stop trireme-server");
-        RbdDatabase.awaitUnmapped(worker);
-        assertStaysOn(worker, Duration.ofSeconds(20));
-        cluster.succeed("systemctl start trireme-server");
-        assertEquals(first.podUid(), database.awaitCommit().podUid());
-
-        // The shutdown may end the command before it has returned.
-        var _ = worker.type("systemctl poweroff");
-        await().until(() -> !worker.isOn());
-        assertEquals(before, resets());
-        database.awaitCommit(next -> !next.node().equals(first.node()));
-        repair();
-        database.stopAndCheck();
-    }
-
-    @Test
-    @Order(4)
-    void busyCoresResetNothing() throws Exception {
-        Instance first = startWithWatchdog("busy");
-        UmlMachine worker = cluster.worker(first.node());
-
-        worker.succeed(
-                "systemd-run --unit=busy sh -c 'for i in $(seq %d); do sha1sum /dev/zero & done; sleep infinity'"
-                        .formatted(Integer.getInteger("fence.busy.spinners", 4)));
-        assertStaysOn(worker, Duration.ofMinutes(Integer.getInteger("fence.busy.minutes", 30)));
-        worker.succeed("systemctl stop busy");
-
-        assertEquals(first, database.awaitCommit());
-        database.stopAndCheck();
-    }
-
-    /** The database may restart, because the only server does. */
-    @Test
-    @Order(5)
-    void upgradeResetsNothing(@TempDir Path directory) throws Exception {
-        long before = resets();
-        Path next = new DebVariants(Path.of(System.getProperty("install.deb")), directory).next();
-        Files.copy(next, cluster.machines().file(CephCluster.SERVER, "/root/next.deb"));
-        Instance first = startWithWatchdog("upgrade");
-
-        try (var upgrade =
-                cluster.machines()
-                        .start(
-                                CephCluster.SERVER,
-                                "trireme upgrade apply /root/next.deb --yes --allow-downtime")) {
-            upgrade.await(Duration.ofMinutes(30)).requireSuccess();
-        }
-
-        for (UmlMachine worker : cluster.workers()) {
-            worker.succeed("dpkg-query --show trireme | grep '[.]next$'");
-        }
-        assertEquals(first.podUid(), database.awaitCommit().podUid());
-        database.stopAndCheck();
-        assertEquals(before, resets());
     }
 
     private Instance startWithWatchdog(String image) throws Exception {

@@ -1,6 +1,6 @@
 #!/bin/sh
 # ceph-start.sh ADDRESS: starts a Ceph on this machine, with one monitor and two OSDs on files.
-# The pool "rbd" has a copy on each OSD. The timeout of a client's watch is Ceph's default.
+# The pool "rbd" has a copy on each OSD. The timeout of a client's watch is the one that the manual recommends.
 set -eu
 uuid() { cat /proc/sys/kernel/random/uuid; }
 
@@ -13,6 +13,7 @@ auth service required = none
 auth client required = none
 mon data avail crit = 0
 ms async op threads = 1
+osd client watch timeout = 10
 osd crush chooseleaf type = 0
 osd pool default size = 2
 osd op queue = wpq
