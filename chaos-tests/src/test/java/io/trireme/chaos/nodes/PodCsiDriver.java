@@ -2,11 +2,9 @@ package io.trireme.chaos.nodes;
 
 import static io.trireme.chaos.nodes.CsiServer.respond;
 
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.trireme.node.kubelet.csi.v1.Csi;
 import io.trireme.node.kubelet.csi.v1.Csi.NodeServiceCapability.RPC;
-import io.trireme.node.kubelet.csi.v1.NodeGrpc;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,7 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * A CSI driver that is deployed like a stock one: it mounts inside a privileged pod that has {@code
  * /var/lib/kubelet/pods}. Its gRPC server runs in the test, on a socket of the node.
  */
-final class PodCsiDriver extends NodeGrpc.NodeImplBase implements AutoCloseable {
+final class PodCsiDriver extends ScriptedCsiDriver implements AutoCloseable {
     private static final String SOCKET = "/var/lib/trireme/kubelet/plugins_registry/test.sock";
 
     /**
@@ -90,33 +88,13 @@ final class PodCsiDriver extends NodeGrpc.NodeImplBase implements AutoCloseable 
     private PodCsiDriver(
             RealNodes nodes, TestNamespace namespace, String node, String endpoint, Shell shell)
             throws IOException {
+        super("id", RPC.Type.EXPAND_VOLUME);
         this.shell = shell;
         server = new CsiServer(nodes.file(node, SOCKET), namespace.name(), endpoint, this);
     }
 
     private void run(StreamObserver<Csi.Empty> observer, String script, String path) {
-        try {
-            shell.run(script, path);
-            respond(observer, Csi.Empty.getDefaultInstance());
-        } catch (IOException | InterruptedException | AssertionError e) {
-            observer.onError(Status.INTERNAL.withDescription(e.toString()).asRuntimeException());
-        }
-    }
-
-    @Override
-    public void nodeGetInfo(Csi.Empty request, StreamObserver<Csi.NodeGetInfoResponse> observer) {
-        respond(observer, Csi.NodeGetInfoResponse.newBuilder().setNodeId("id").build());
-    }
-
-    @Override
-    public void nodeGetCapabilities(
-            Csi.Empty request, StreamObserver<Csi.NodeGetCapabilitiesResponse> observer) {
-        var expand =
-                Csi.NodeServiceCapability.newBuilder()
-                        .setRpc(RPC.newBuilder().setType(RPC.Type.EXPAND_VOLUME));
-        respond(
-                observer,
-                Csi.NodeGetCapabilitiesResponse.newBuilder().addCapabilities(expand).build());
+        respondAfter(observer, () -> shell.run(script, path));
     }
 
     @Override

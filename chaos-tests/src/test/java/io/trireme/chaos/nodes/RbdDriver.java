@@ -1,13 +1,8 @@
 package io.trireme.chaos.nodes;
 
-import static io.trireme.chaos.nodes.CsiServer.respond;
-
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.trireme.chaos.cluster.Result;
 import io.trireme.node.kubelet.csi.v1.Csi;
 import io.trireme.node.kubelet.csi.v1.Csi.NodeServiceCapability.RPC;
-import io.trireme.node.kubelet.csi.v1.NodeGrpc;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +14,7 @@ import java.util.Optional;
  * while another client watches the image. Its gRPC server runs in the test, and its commands run on
  * the worker.
  */
-final class RbdDriver extends NodeGrpc.NodeImplBase {
+final class RbdDriver extends ScriptedCsiDriver {
     static final String NAME = "rbd.test.trireme.io";
 
     private static final String SOCKET = "/var/lib/trireme-agent/kubelet/plugins_registry/rbd.sock";
@@ -51,6 +46,7 @@ final class RbdDriver extends NodeGrpc.NodeImplBase {
     private final UmlMachine worker;
 
     private RbdDriver(UmlMachine worker) {
+        super(worker.name(), RPC.Type.STAGE_UNSTAGE_VOLUME);
         this.worker = worker;
     }
 
@@ -116,34 +112,11 @@ final class RbdDriver extends NodeGrpc.NodeImplBase {
     }
 
     private void run(StreamObserver<Csi.Empty> observer, String image, String path, String script) {
-        try {
-            Result result =
-                    worker.type("image=%s path=%s\n".formatted(image, path) + PROLOGUE + script);
-            if (result.success()) {
-                respond(observer, Csi.Empty.getDefaultInstance());
-            } else {
-                observer.onError(
-                        Status.INTERNAL.withDescription(result.out() + result.err()).asException());
-            }
-        } catch (IOException | InterruptedException e) {
-            observer.onError(Status.INTERNAL.withDescription(e.toString()).asException());
-        }
-    }
-
-    @Override
-    public void nodeGetInfo(Csi.Empty request, StreamObserver<Csi.NodeGetInfoResponse> observer) {
-        respond(observer, Csi.NodeGetInfoResponse.newBuilder().setNodeId(worker.name()).build());
-    }
-
-    @Override
-    public void nodeGetCapabilities(
-            Csi.Empty request, StreamObserver<Csi.NodeGetCapabilitiesResponse> observer) {
-        var stage =
-                Csi.NodeServiceCapability.newBuilder()
-                        .setRpc(RPC.newBuilder().setType(RPC.Type.STAGE_UNSTAGE_VOLUME));
-        respond(
+        respondAfter(
                 observer,
-                Csi.NodeGetCapabilitiesResponse.newBuilder().addCapabilities(stage).build());
+                () ->
+                        worker.succeed(
+                                "image=%s path=%s\n".formatted(image, path) + PROLOGUE + script));
     }
 
     @Override
