@@ -9,6 +9,7 @@ import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.GrpcContainerRuntime;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.cgroup.PodCgroups;
+import io.trireme.node.kubelet.fence.Enforcer;
 import io.trireme.node.kubelet.fence.GuardFiles;
 import io.trireme.node.kubelet.logs.LogLinks;
 import io.trireme.node.kubelet.pod.RuntimeLabels;
@@ -202,7 +203,7 @@ public final class NodeMachine {
                 mounts = mountsBelow(directory)) {
             run("umount", "--no-canonicalize", "--", mounts.getLast().toString());
         }
-        GuardFiles.clear(config.nodeName());
+        GuardFiles.clear(Enforcer.RUN_DIRECTORY.resolve(config.nodeName()));
         VolumeManager.unlinkStockDirectory(config.dataDirectory().resolve("kubelet"));
     }
 

@@ -36,8 +36,8 @@ public final class GuardFiles {
     }
 
     /** Ends the guards of a node that is being removed. Its volumes must be unmounted. */
-    public static void clear(String nodeName) throws IOException {
-        var files = new GuardFiles(Enforcer.RUN_DIRECTORY.resolve(nodeName));
+    public static void clear(Path directory) throws IOException {
+        var files = new GuardFiles(directory);
         files.restore();
         files.publish(Set.of());
     }

@@ -269,6 +269,17 @@ final class NodeFenceTest {
     }
 
     @Test
+    void leavingEndsTheGuardsOfADeadAgent() throws Exception {
+        openGuarded();
+        fence.close();
+        assertFalse(isWatchdogStopped());
+
+        GuardFiles.clear(root.resolve("run"));
+
+        eventually(this::isWatchdogStopped);
+    }
+
+    @Test
     void agentThatCannotHandOverUnstagesBeforeItStops() throws Exception {
         openGuarded();
 
@@ -309,7 +320,9 @@ final class NodeFenceTest {
             throws Exception {
         openGuarded();
 
-        fence.request(podOwnedBy(kind, controller));
+        Pod changed = podOwnedBy(kind, controller);
+        changed.getMetadata().setUid(uid);
+        fence.request(changed);
 
         eventually(() -> renew().guarded().isEmpty() && isWatchdogStopped());
     }

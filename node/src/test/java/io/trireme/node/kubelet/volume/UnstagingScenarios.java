@@ -142,6 +142,48 @@ final class UnstagingScenarios implements AutoCloseable {
                 .until(() -> node.volumes.unstage("a") == Staging.UNSTAGED);
     }
 
+    public void rawDeviceIsFlushedAlthoughAnotherProcessKeepsItOpen() throws Exception {
+        Path image = Files.write(root.resolve("d.io/image"), new byte[4096]);
+        Path device =
+                Path.of(commands.run("losetup", "--find", "--show", image.toString()).strip());
+        try (var holder = Files.newOutputStream(device)) {
+            Files.createSymbolicLink(root.resolve("d.io/device"), device);
+            node.bind("raw", "`volumeMode`:`Block`,`csi`:{`driver`:`d.io`,`volumeHandle`:`r`}");
+            node.awaitSetUp(
+                    StorageNode.pod(
+                            "a",
+                            "raw",
+                            "`containers`:[{`name`:`c`,`volumeDevices`:[{`name`:`v`,`devicePath`:`/dev/x`}]}]"));
+            holder.write(7);
+
+            assertEquals(Staging.UNSTAGED, node.volumes.unstage("a"));
+
+            assertEquals(7, Files.readAllBytes(image)[0]);
+            assertEquals(List.of(), podMounts());
+        } finally {
+            commands.run("losetup", "--detach", device.toString());
+        }
+    }
+
+    /** A tmpfs stands in for the export, as if an earlier agent had mounted it. */
+    public void nfsExportIsUnmountedWithItsSubPath() throws Exception {
+        node.bind("export", "`nfs`:{`server`:`127.0.0.1`,`path`:`/`}");
+        pod.getSpec().getVolumes().getFirst().getPersistentVolumeClaim().setClaimName("export");
+        Path export = Files.createDirectory(root.resolve("d.io/export"));
+        Path target =
+                Files.createDirectories(
+                        node.kubelet.resolve("pods/a/volumes/kubernetes.io~nfs/export"));
+        commands.run("mount", "--bind", export.toString(), target.toString());
+        Files.writeString(node.mount(pod).resolve("f"), "kept");
+        assertTrue(node.volumes.needsGuard(pod));
+        assertTrue(node.volumes.hasNetworkMounts("a"));
+
+        assertEquals(Staging.UNSTAGED, node.volumes.unstage("a"));
+
+        assertEquals(List.of(), podMounts());
+        assertEquals("kept", Files.readString(export.resolve("s/f")));
+    }
+
     public void diskOfAnUnfencedPodStaysMounted() throws Exception {
         mountOnDisk();
         assertEquals(Optional.empty(), node.volumes.findSharedDisk("a"));

@@ -20,6 +20,7 @@ import io.trireme.client.ApiClientException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.client.json.ObjectCodec;
+import io.trireme.client.lease.FenceDeclaration;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.CloudConfig;
 import io.trireme.node.kubelet.KubeletConfig;
@@ -460,12 +461,7 @@ final class PodWorkersTest {
                 Files.createDirectories(
                         directory.resolve("volumes/kubernetes.io~empty-dir/scratch"));
         Files.createFile(scratch.resolve("large"));
-        Path record =
-                Files.writeString(
-                        Files.createDirectory(directory.resolve("csi-volumes")).resolve("pv.json"),
-"""
-{"driver": "absent.io", "handle": "h", "name": "pv", "inline": false,
- "block": false, "attached": false, "published": true}""");
+        Path record = addVolumeOfAnAbsentDriver(pod);
 
         assertTrue(
                 workers.control().terminate(pod, Termination.underPressure("low", Duration.ZERO)));
@@ -481,6 +477,50 @@ final class PodWorkersTest {
         assertTrue(Files.notExists(scratch));
         assertEquals(0, runtime.containerCount());
         assertTrue(Files.exists(record));
+    }
+
+    @Test
+    void fencedPodGetsItsTerminalPhaseOnlyWhenItsVolumesAreReleased() throws Exception {
+        start();
+        create("web", "Burstable");
+        Pod pod = awaitPod("web", PodStates::ready);
+        Path record = addVolumeOfAnAbsentDriver(pod);
+        // A revocation puts the pod under the fence without starting an enforcer.
+        Lease lease = FakeNode.parse(Lease.class, "{`metadata`:{}}");
+        FenceDeclaration.NONE.revoke(List.of(pod.getMetadata().getUid())).writeTo(lease);
+        workers.fence().prepare(lease).run();
+
+        assertTrue(workers.control().terminate(pod, Termination.forShutdown(Duration.ZERO)));
+        await().until(
+                        () ->
+                                node.events.stream()
+                                                .filter(event -> event.contains("FailedUnmount"))
+                                                .count()
+                                        > 1);
+        assertEquals(
+                "Running",
+                PodStates.phase(
+                        awaitPod(
+                                "web",
+                                one ->
+                                        one.getStatus()
+                                                        .getContainerStatuses()
+                                                        .getFirst()
+                                                        .getState()
+                                                        .getTerminated()
+                                                != null)));
+
+        Files.delete(record);
+        awaitPod("web", PodStates::finished);
+    }
+
+    private Path addVolumeOfAnAbsentDriver(Pod pod) throws IOException {
+        Path records = root.resolve("pods", pod.getMetadata().getUid(), "csi-volumes");
+        return Files.writeString(
+                Files.createDirectories(records).resolve("pv.json"),
+                """
+    {"driver": "absent.io", "handle": "h", "name": "pv", "inline": false,
+     "block": false, "attached": false, "published": true}""");
     }
 
     @Test
