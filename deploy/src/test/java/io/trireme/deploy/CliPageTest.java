@@ -42,7 +42,8 @@ final class CliPageTest {
 
     /** A command in an indented code block, up to a comment or an operator of the shell. */
     private static final Pattern EXAMPLE =
-            Pattern.compile("(?m)^ {4}(?: *|[^#`\n]*?\\./)trireme ([^#|>&;)\n]+)");
+            Pattern.compile(
+                    "(?m)^ {4}(?: *(?:\\$ )?(?:sudo )?|[^#`\n]*?\\./)trireme ([^#|>&;)\n]+)");
 
     /** The launcher script runs these itself. */
     private static final Set<String> SCRIPT_COMMANDS = Set.of("build", "package", "test");
