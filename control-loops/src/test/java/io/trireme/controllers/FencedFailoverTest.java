@@ -303,6 +303,16 @@ final class FencedFailoverTest {
     }
 
     @Test
+    void remedyUnderAStoppedAgentIsToStartIt() throws InterruptedException {
+        driver.getSpec().setAttachRequired(false);
+        start();
+        renew(90, uid);
+
+        assertStays(
+                "the node's kernel could still write its volume pv. Start the node's agent: node-fence=watchdog guards nothing while it is stopped");
+    }
+
+    @Test
     void podOnInlineNfsStays() throws InterruptedException {
         pod.getSpec()
                 .setVolumes(

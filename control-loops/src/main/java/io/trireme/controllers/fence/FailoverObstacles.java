@@ -12,6 +12,7 @@ import io.trireme.api.pod.NodeSelectors;
 import io.trireme.api.pod.PodStates;
 import io.trireme.api.pod.VolumeProof;
 import io.trireme.client.lease.FenceDeclaration;
+import io.trireme.client.lease.RestartNotice;
 import io.trireme.controllers.volume.FencedVolumes;
 import io.trireme.controllers.workload.Owners;
 import io.trireme.controllers.workload.PodClaims;
@@ -48,6 +49,9 @@ public final class FailoverObstacles {
 
     private static final String WATCHDOG_REMEDY =
             "Set node-fence=watchdog, which needs a working watchdog on the node";
+
+    private static final String AGENT_REMEDY =
+            "Start the node's agent: node-fence=watchdog guards nothing while it is stopped";
 
     private final FenceDeclaration declaration;
     private final Cluster cluster;
@@ -157,8 +161,12 @@ public final class FailoverObstacles {
                 && FencedVolumes.csiName(volume).noneMatch(volumesInUse.get()::contains);
     }
 
-    private static String unproven(String volume) {
-        return "the node's kernel could still write its volume " + volume + ". " + WATCHDOG_REMEDY;
+    private String unproven(String volume) {
+        boolean agentStopped = declaration.stopWithin().compareTo(RestartNotice.DURATION) >= 0;
+        return "the node's kernel could still write its volume "
+                + volume
+                + ". "
+                + (agentStopped ? AGENT_REMEDY : WATCHDOG_REMEDY);
     }
 
     private String driverRemedy(PersistentVolume volume) {
