@@ -126,7 +126,6 @@ final class FencedFailoverTest {
                     .build();
     private final SortedSet<String> guarded = new TreeSet<>();
     private final SortedSet<String> revoked = new TreeSet<>();
-    private LeaderTerm term;
     private ManualLoop<String> loop;
     private String uid;
 
@@ -174,6 +173,9 @@ final class FencedFailoverTest {
     void stop() {
         informers.close();
         server.close();
+        var roles = new RoleCheck();
+        server.calls().forEach(roles::record);
+        roles.assertAllAllowed();
     }
 
     @Test
@@ -365,7 +367,7 @@ final class FencedFailoverTest {
         startWithoutRevokingDriver();
         guarded.add(uid);
         renew(32, uid);
-        var readiness = new ManualLoop<String>(lifecycle, term);
+        var readiness = new ManualLoop<String>(lifecycle, termOf(lifecycle));
         readiness.wake("a");
         reconcileChanges(0);
 
@@ -453,7 +455,7 @@ final class FencedFailoverTest {
         driver.getMetadata().setAnnotations(Map.of(VolumeProof.ANNOTATION, revokes));
         pod.getSpec().setNodeName("deleted");
         start();
-        var passes = new ManualLoop<String>(collector, term);
+        var passes = new ManualLoop<String>(collector, termOf(collector));
         passes.wake("all");
         now = now.plusSeconds(3600);
         passes.wake("all");
@@ -469,7 +471,7 @@ final class FencedFailoverTest {
         }
         startWithoutRevokingDriver();
 
-        new ManualLoop<CsiVolumeId>(attacher, term).wake(ID);
+        new ManualLoop<CsiVolumeId>(attacher, termOf(attacher)).wake(ID);
 
         assertEquals(
                 Map.of("trireme.io/detach-needs-proof", "true"),
@@ -567,7 +569,7 @@ final class FencedFailoverTest {
         startGuarded();
         pass(35.75);
         reportInUse(VOLUME);
-        var steps = new ManualLoop<CsiVolumeId>(attacher, term);
+        var steps = new ManualLoop<CsiVolumeId>(attacher, termOf(attacher));
         awaitCaches();
         steps.wake(ID);
         awaitCaches();
@@ -645,7 +647,7 @@ final class FencedFailoverTest {
 
     /** Runs the attach/detach controller until it writes no more. No time passes. */
     private List<String> attachedNodes() throws InterruptedException {
-        var steps = new ManualLoop<CsiVolumeId>(attacher, term);
+        var steps = new ManualLoop<CsiVolumeId>(attacher, termOf(attacher));
         for (long seen = 0; seen != server.revision(); ) {
             seen = server.revision();
             awaitCaches();
@@ -675,7 +677,7 @@ final class FencedFailoverTest {
                 events);
     }
 
-    private void newLeader() throws InterruptedException {
+    private LeaderTerm termOf(ControlLoop actor) {
         var recorder =
                 new EventRecorder() {
                     @Override
@@ -688,8 +690,12 @@ final class FencedFailoverTest {
                         events.add(reason + ": " + message);
                     }
                 };
-        term = new LeaderTerm(client, recorder, () -> now, () -> now);
-        loop = new ManualLoop<>(controller, term);
+        String account = ControllerAccounts.findUser(actor.name()).orElseThrow();
+        return new LeaderTerm(client.impersonating(account), recorder, () -> now, () -> now);
+    }
+
+    private void newLeader() throws InterruptedException {
+        loop = new ManualLoop<>(controller, termOf(controller));
         loop.wake("a");
     }
 
