@@ -34,7 +34,7 @@ record Heartbeats(Supplier<PastKeys> keys) {
     private static final String LEADER = "control-plane.alpha.kubernetes.io/leader";
     private static final Pattern RENEWED =
             Pattern.compile(
-                    "\"(renewTime|time|resourceVersion|trireme\\.io/fence-renewal)\":\"[^\"]*\"");
+                    "\"(renewTime|time|resourceVersion|trireme\\.io/fence-(guarded-)?renewal)\":\"[^\"]*\"");
 
     /** The part of an encrypted value that names its key. A write with another key is a change. */
     private static final Pattern KEY_NAME = Pattern.compile("k8s:enc:([^:]*:){3}");

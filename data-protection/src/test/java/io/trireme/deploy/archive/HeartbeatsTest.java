@@ -55,7 +55,7 @@ final class HeartbeatsTest {
         }
     }
 
-    /** The third renewal declares another pod. */
+    /** The third renewal declares and guards another pod. */
     private static String fencingLease(int renewal) {
         var lease =
                 new LeaseBuilder()
@@ -65,11 +65,8 @@ final class HeartbeatsTest {
                         .withRenewTime(Instant.ofEpochSecond(renewal).atZone(ZoneOffset.UTC))
                         .endSpec()
                         .build();
-        new FenceDeclaration(
-                        Duration.ofSeconds(9),
-                        new TreeSet<>(List.of("pod-" + renewal / 2)),
-                        new TreeSet<>())
-                .writeTo(lease);
+        var pods = new TreeSet<>(List.of("pod-" + renewal / 2));
+        new FenceDeclaration(Duration.ofSeconds(9), pods, new TreeSet<>(), pods).writeTo(lease);
         return ObjectCodec.toTree(lease).toString();
     }
 
