@@ -18,9 +18,7 @@ final class Retry {
         return call(request, LIMIT);
     }
 
-    /**
-     * The limit counts from the first failure, because a timeout or an upload alone can exceed it.
-     */
+    /** The limit counts from the first failure, because a timeout alone can exceed it. */
     static <T> T call(Wait.Attempt<T, IOException> request, Duration limit)
             throws IOException, InterruptedException {
         try {

@@ -100,7 +100,7 @@ final class UpgradeApplyCommand implements Callable<Integer> {
                     .forEach(server -> servers.put(server.name(), client.on(server.name())));
             var facts = new TreeMap<String, MachineFacts>();
             for (var server : servers.entrySet()) {
-                facts.put(server.getKey(), call(server, UpgradeClient::facts));
+                facts.put(server.getKey(), call(server, one -> Retry.call(one::facts)));
             }
             for (String warning : new FailoverCheck(client.api()).upgradeWarnings()) {
                 operation.display().progress("warning: " + warning);
@@ -146,7 +146,7 @@ final class UpgradeApplyCommand implements Callable<Integer> {
     private static <T> T call(Map.Entry<String, AdminClient> server, Request<T> request)
             throws IOException, InterruptedException {
         try (var client = new UpgradeClient(server.getValue())) {
-            return Retry.call(() -> request.send(client));
+            return request.send(client);
         } catch (IOException e) {
             throw new IOException(
                     "%s: %s; an upgrade needs every server, and nothing was changed"

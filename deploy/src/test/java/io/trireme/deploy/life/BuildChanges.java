@@ -83,13 +83,8 @@ public record BuildChanges(World world, Rolling rolling) implements Feature {
         var facts = new TreeMap<String, MachineFacts>();
         for (Machine machine : world.members()) {
             var client = new UpgradeClient(world.administrator().client(machine));
-            facts.put(
-                    machine.name(),
-                    Administrator.retry(
-                            () -> {
-                                client.upload(file, info);
-                                return client.facts();
-                            }));
+            client.upload(file, info);
+            facts.put(machine.name(), Administrator.retry(client::facts));
         }
         return rolling.submit(Upgrade.KIND, new Upgrade(info, 30, false).parameters(facts));
     }

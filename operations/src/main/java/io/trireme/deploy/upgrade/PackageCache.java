@@ -1,5 +1,8 @@
 package io.trireme.deploy.upgrade;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+
 import io.trireme.api.io.Durable;
 import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
@@ -9,6 +12,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -23,6 +27,11 @@ final class PackageCache {
     private final Supplier<Optional<String>> awaited;
     private final ReentrantLock writing = new ReentrantLock();
 
+    // Guarded by writing: the digest of the start of one upload.
+    private String hashing = "";
+    private Hasher hasher;
+    private long hashedBytes;
+
     PackageCache(Path directory, Supplier<Optional<String>> awaited) {
         this.directory = directory;
         this.awaited = awaited;
@@ -30,7 +39,8 @@ final class PackageCache {
 
     /**
      * Stores a part of a package, which may have been sent before. The package can be read once it
-     * is complete and has its digest.
+     * is complete and has its digest. Each part is checked in its turn, because a request that
+     * hashed the whole package could time out.
      *
      * @return whether it is complete
      * @throws RejectedException if the part does not follow the last one, or the digest differs
@@ -49,7 +59,12 @@ final class PackageCache {
                 deleteOthers(sha256);
             }
             if (Files.exists(file)) {
-                return true;
+                if (Files.size(file) == size
+                        && Arrays.equals(chunk, read(file, offset, chunk.length))) {
+                    return offset + chunk.length == size;
+                }
+                // The disk has damaged this copy, so the rest of the upload replaces it.
+                Durable.replace(file, part);
             }
             if (offset > (Files.exists(part) ? Files.size(part) : 0)) {
                 throw new RejectedException("another upload has interrupted this one");
@@ -61,14 +76,36 @@ final class PackageCache {
                 // One large sync at the end would delay those of the Raft log.
                 out.getFD().sync();
             }
-            return offset + chunk.length == size && keep(part, sha256);
+            // The newest part is left out, since it may be sent again.
+            hashUpTo(part, sha256, offset);
+            return offset + chunk.length == size && keep(part, sha256, size);
         } finally {
             writing.unlock();
         }
     }
 
-    private boolean keep(Path part, String sha256) throws IOException {
-        if (!PackageInfo.sha256(part).equals(sha256)) {
+    private void hashUpTo(Path part, String sha256, long end) throws IOException {
+        if (!hashing.equals(sha256) || hashedBytes > end) {
+            hashing = sha256;
+            hasher = Hashing.sha256().newHasher();
+            hashedBytes = 0;
+        }
+        while (hashedBytes < end) {
+            int length = (int) Math.min(CHUNK_BYTES, end - hashedBytes);
+            hasher.putBytes(read(part, hashedBytes, length));
+            hashedBytes += length;
+        }
+    }
+
+    /** How much of the current upload the last part need not hash. */
+    long hashedBytes() {
+        return hashedBytes;
+    }
+
+    private boolean keep(Path part, String sha256, long size) throws IOException {
+        hashUpTo(part, sha256, size);
+        hashing = "";
+        if (!hasher.hash().toString().equals(sha256)) {
             Files.delete(part);
             throw new RejectedException("the package has changed since it was verified");
         }
@@ -81,9 +118,8 @@ final class PackageCache {
         try (var files = Files.newDirectoryStream(directory)) {
             for (Path file : files) {
                 String name = file.getFileName().toString();
-                // A copy that the disk has damaged is replaced too.
-                if (name.matches("[0-9a-f]{64}(\\.part)?")
-                        && !(kept.contains(name) && PackageInfo.sha256(file).equals(name))) {
+
+                if (name.matches("[0-9a-f]{64}(\\.part)?") && !kept.contains(name)) {
                     Files.delete(file);
                 }
             }
@@ -98,9 +134,13 @@ final class PackageCache {
         if (!Files.exists(file) || offset < 0 || offset >= Files.size(file)) {
             throw new RejectedException("this server does not have that package");
         }
+        return read(file, offset, CHUNK_BYTES);
+    }
+
+    private static byte[] read(Path file, long offset, int length) throws IOException {
         try (var in = Files.newInputStream(file)) {
             in.skipNBytes(offset);
-            return in.readNBytes(CHUNK_BYTES);
+            return in.readNBytes(length);
         }
     }
 

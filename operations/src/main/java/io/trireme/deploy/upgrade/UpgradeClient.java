@@ -2,16 +2,22 @@ package io.trireme.deploy.upgrade;
 
 import io.trireme.client.ApiCall;
 import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.admin.ClientErrorException;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.wait.Wait;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** Calls {@link UpgradeRoutes} with a client, which it closes. For one thread. */
 public final class UpgradeClient implements AutoCloseable {
+    /** A server of 0.3.0 hashes the whole package before it responds to the last part. */
+    private static final Duration PART_LIMIT = Duration.ofMinutes(2);
+
     private final AdminClient json;
 
     public UpgradeClient(AdminClient json) {
@@ -22,6 +28,7 @@ public final class UpgradeClient implements AutoCloseable {
         return json.get(UpgradeRoutes.MACHINE, MachineFacts.class);
     }
 
+    /** Repeats each part after a temporary failure, so the caller need not repeat the upload. */
     public void upload(Path file, PackageInfo info) throws IOException, InterruptedException {
         var headers = new TreeMap<>(Map.of("content-type", "application/octet-stream"));
         try (var in = Files.newInputStream(file)) {
@@ -33,12 +40,20 @@ public final class UpgradeClient implements AutoCloseable {
                 var call =
                         new ApiCall(
                                 "POST", target, headers, in.readNBytes(PackageCache.CHUNK_BYTES));
-                if (json.send(call, UpgradeRoutes.Uploaded.class).complete()) {
+                if (sendPart(call).complete()) {
                     return;
                 }
             }
         }
         throw new ConfigException(file + " has changed since it was verified");
+    }
+
+    private UpgradeRoutes.Uploaded sendPart(ApiCall call) throws IOException, InterruptedException {
+        return Wait.upTo(PART_LIMIT)
+                .every(Duration.ofMillis(500))
+                .retry(
+                        () -> json.send(call, UpgradeRoutes.Uploaded.class),
+                        e -> e instanceof IOException && !(e instanceof ClientErrorException));
     }
 
     /** Returns the next part of a package. */

@@ -12,6 +12,7 @@ import com.google.common.hash.Hashing;
 import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,8 +25,11 @@ final class PackageCacheTest {
     @TempDir private Path directory;
     private Optional<String> awaited = Optional.empty();
 
-    private PackageCache cache() {
-        return new PackageCache(directory, () -> awaited);
+    private PackageCache cache;
+
+    @BeforeEach
+    void start() {
+        cache = new PackageCache(directory, () -> awaited);
     }
 
     private static String digest(String text) {
@@ -33,11 +37,11 @@ final class PackageCacheTest {
     }
 
     private boolean write(String whole, long offset, String part) throws IOException {
-        return cache().write(digest(whole), whole.length(), offset, part.getBytes(UTF_8));
+        return cache.write(digest(whole), whole.length(), offset, part.getBytes(UTF_8));
     }
 
     private String read(String whole) throws IOException {
-        return new String(cache().read(digest(whole), 0), UTF_8);
+        return new String(cache.read(digest(whole), 0), UTF_8);
     }
 
     @Test
@@ -50,7 +54,35 @@ final class PackageCacheTest {
         assertTrue(write("abcdef", 4, "ef"));
 
         assertEquals("abcdef", read("abcdef"));
-        assertTrue(write("abcdef", 0, "ab"));
+        assertTrue(write("abcdef", 4, "ef"));
+        assertFalse(write("abcdef", 0, "ab"));
+        assertEquals("abcdef", read("abcdef"));
+    }
+
+    @Test
+    void partsAreHashedAsTheyArriveAlsoAfterARestart() throws IOException {
+        assertFalse(write("abcdefgh", 0, "XX"));
+        assertFalse(write("abcdefgh", 2, "cd"));
+        assertFalse(write("abcdefgh", 0, "ab"));
+        assertEquals(0, cache.hashedBytes());
+        assertFalse(write("abcdefgh", 2, "cd"));
+        assertEquals(2, cache.hashedBytes());
+        start();
+        assertFalse(write("abcdefgh", 4, "ef"));
+        assertEquals(4, cache.hashedBytes());
+        assertTrue(write("abcdefgh", 6, "gh"));
+    }
+
+    @Test
+    void damageInALaterPartIsRepaired() throws IOException {
+        assertTrue(write("abcdef", 0, "abcdef"));
+        Files.writeString(directory.resolve(digest("abcdef")), "abcXef");
+
+        assertFalse(write("abcdef", 0, "ab"));
+        assertFalse(write("abcdef", 2, "cd"));
+        assertThrows(RejectedException.class, () -> read("abcdef"));
+        assertTrue(write("abcdef", 4, "ef"));
+        assertEquals("abcdef", read("abcdef"));
     }
 
     @Test
@@ -59,10 +91,10 @@ final class PackageCacheTest {
         assertThrows(ConfigException.class, () -> write("abcd", 0, "abcde"));
         assertThrows(RejectedException.class, () -> write("abcd", 0, "abcX"));
         assertThrows(RejectedException.class, () -> read("abcd"));
-        assertThrows(ConfigException.class, () -> cache().read("../store", 0));
+        assertThrows(ConfigException.class, () -> cache.read("../store", 0));
         assertThrows(
                 ConfigException.class,
-                () -> cache().write(digest("a"), PackageInfo.BYTES_MAX + 1, 0, new byte[1]));
+                () -> cache.write(digest("a"), PackageInfo.BYTES_MAX + 1, 0, new byte[1]));
     }
 
     @Test
