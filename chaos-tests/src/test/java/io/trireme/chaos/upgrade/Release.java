@@ -66,8 +66,12 @@ public enum Release {
         return script(checkout.resolve("trireme"));
     }
 
-    /** The releases have no options for servers alone. */
-    private static TriremeScript script(Path launcher) {
-        return new TriremeScript(launcher).with("TRIREME_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1");
+    /**
+     * The releases have no options for servers alone. The third needs C2, because its servers hash
+     * a whole package within one request.
+     */
+    private TriremeScript script(Path launcher) {
+        return new TriremeScript(launcher)
+                .with("TRIREME_JAVA_OPTIONS", this == THIRD ? "" : "-XX:TieredStopAtLevel=1");
     }
 }
