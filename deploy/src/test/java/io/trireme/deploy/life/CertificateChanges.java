@@ -99,6 +99,12 @@ final class CertificateChanges implements Feature {
                         == 1) {
             return;
         }
+        // One that has lost a whole rotation must get the new keys from the others.
+        if (!finishing
+                && losses == world.possibleLosses()
+                && rolling.hasFinished(StepTypes.ROTATE_CA)) {
+            return;
+        }
         rolling.remedy(
                 "cas-differ",
                 () -> {

@@ -108,6 +108,19 @@ final class LifeSimulationTest {
         passing(Life.of(found.plan(), found.crash()));
     }
 
+    @Test
+    void serverThatIsRevertedToBeforeACaRotationNeedsNoAdministrator() throws IOException {
+        Life life =
+                passing(
+                        Life.of(
+                                PlanText.parse(
+                                        "servers 3\nround\nrotate-ca\nrevert on=2 at=60000ms for=3000ms variant=9")));
+
+        assertTrue(
+                life.trace().stream()
+                        .anyMatch(line -> line.contains("received the keys of a CA rotation")));
+    }
+
     private static Plan alone(String step) {
         return PlanText.parse("servers 1\nround\n" + step);
     }

@@ -251,14 +251,7 @@ public final class Rolling implements Feature {
         }
         Before start = known.get();
         StepType type = start.context().planned().type();
-        boolean finished =
-                findLast()
-                        .filter(
-                                one ->
-                                        !start.operation().equals(Optional.of(one.id()))
-                                                && one.progress().phase()
-                                                        == Progress.Phase.FINISHED)
-                        .isPresent();
+        boolean finished = hasFinished(start);
         boolean mayChange =
                 type.equals(StepTypes.RESTART)
                         || start.context().round().find(StepTypes.COMMAND_TWICE).isPresent();
@@ -279,5 +272,22 @@ public final class Rolling implements Feature {
                                                                 value)));
                             }
                         });
+    }
+
+    /** Whether the round has this step, and its operation has finished. */
+    boolean hasFinished(StepType type) {
+        return before.filter(
+                        start ->
+                                start.context().planned().type().equals(type) && hasFinished(start))
+                .isPresent();
+    }
+
+    private boolean hasFinished(Before start) {
+        return findLast()
+                .filter(
+                        one ->
+                                !start.operation().equals(Optional.of(one.id()))
+                                        && one.progress().phase() == Progress.Phase.FINISHED)
+                .isPresent();
     }
 }

@@ -55,6 +55,7 @@ public final class CaRotation implements StatusSource, OperationKind, OperationL
     private final ServerSteps server;
     private final ClusterSteps cluster;
     private final OldKeyUsers users;
+    private final MissedRotation missed;
 
     /** The action of the rotation in progress; empty if none is. */
     private volatile Optional<String> action = Optional.empty();
@@ -78,6 +79,7 @@ public final class CaRotation implements StatusSource, OperationKind, OperationL
         this.store = RotationStore.of(parts.store());
         this.server =
                 new ServerSteps(parts.config(), store, parts.certificates()::reload, parts.clock());
+        this.missed = new MissedRotation(parts.config(), store, server, parts.clock());
         this.cluster = new ClusterSteps(parts, store);
         this.users = new OldKeyUsers(parts.config().name(), store, parts.clock());
     }
@@ -166,6 +168,9 @@ public final class CaRotation implements StatusSource, OperationKind, OperationL
         }
         if (operation.filter(Operation::active).isEmpty()) {
             server.deleteSaved(operation.map(ended -> ended.header().id()));
+        }
+        if (action.isEmpty()) {
+            missed.sync(bundle());
         }
     }
 

@@ -59,6 +59,40 @@ record RotationStore(Store store, Supplier<List<String>> members) {
      */
     record Seen(String signer, List<RotationReport.Use> uses, boolean truncated) {}
 
+    /**
+     * A server's request for the keys of the {@link Pending} rotation.
+     *
+     * @param signer the PEM of the CA with which it signs instead
+     */
+    record KeyRequest(String signer, String publicKey) {}
+
+    /** The keys for the {@link KeyRequest} with this public key. */
+    record KeyReply(String publicKey, Envelope envelope) {}
+
+    void putKeyRequest(String server, KeyRequest request) {
+        put("missed/" + server + "/request", request);
+    }
+
+    Optional<KeyRequest> findKeyRequest(String server) {
+        return find("missed/" + server + "/request", KeyRequest.class, Consistency.SERIALIZABLE);
+    }
+
+    void putKeyReply(String server, KeyReply reply) {
+        put("missed/" + server + "/reply", reply);
+    }
+
+    Optional<Envelope> findKeyReply(String server, String publicKey) {
+        return find("missed/" + server + "/reply", KeyReply.class, Consistency.SERIALIZABLE)
+                .filter(reply -> reply.publicKey().equals(publicKey))
+                .map(KeyReply::envelope);
+    }
+
+    void deleteKeyRequest(String server) {
+        var _ =
+                store.commitOverQuota(
+                        Transaction.delete(KeyRange.prefix(key("missed/" + server + "/"))));
+    }
+
     void putRecipient(String server, RecipientKey key) {
         put("recipients/" + server, key);
     }
@@ -97,9 +131,12 @@ record RotationStore(Store store, Supplier<List<String>> members) {
     }
 
     /** It needs no quorum. */
+    Optional<Pending> findPending() {
+        return find("pending", Pending.class, Consistency.SERIALIZABLE);
+    }
+
     Optional<Pending> findPending(String signer) {
-        return find("pending", Pending.class, Consistency.SERIALIZABLE)
-                .filter(one -> one.signer().equals(signer));
+        return findPending().filter(one -> one.signer().equals(signer));
     }
 
     void putSeen(String server, Seen seen) {

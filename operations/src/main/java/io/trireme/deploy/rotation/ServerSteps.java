@@ -177,6 +177,11 @@ final class ServerSteps {
         load();
     }
 
+    void adopt(SharedSecrets theirs) throws IOException {
+        files.adopt(theirs, config, clock.instant());
+        load();
+    }
+
     String signersDigest() throws IOException {
         return files.signersDigest(clock.instant());
     }

@@ -470,4 +470,82 @@ final class ServerStepsTest {
 
         assertFalse(Files.exists(saved));
     }
+
+    @Test
+    void revertedServerGetsTheNewKeysUntilTheFinish() throws Exception {
+        rotateAndRevert();
+
+        exchangeKeys();
+
+        assertEquals(SharedSecrets.read(pki("a")), SharedSecrets.read(pki("b")));
+        assertTrue(store.findKeyRequest("b").isEmpty());
+        check("b");
+        phase((steps, _) -> steps.drop());
+    }
+
+    @Test
+    void revertedServerCompletesItsFilesAfterACrash() throws Exception {
+        rotateAndRevert();
+        missed("b").sync(CaBundle.read(pki("b"), now));
+        missed("a").sync(CaBundle.read(pki("a"), now));
+        for (var file : new CaFiles(pki("a")).read().files().entrySet()) {
+            Files.writeString(pki("b").resolve(file.getKey()), file.getValue());
+        }
+
+        exchangeKeys();
+
+        check("b");
+    }
+
+    @Test
+    void revertedServerGetsNothingOnceItsKeysAreRevoked() throws Exception {
+        rotateAndRevert();
+        on("a", (steps, _) -> steps.drop());
+
+        exchangeKeys();
+
+        assertEquals(SharedSecrets.read(template), SharedSecrets.read(pki("b")));
+        assertFalse(accepts("a", "b"));
+    }
+
+    @Test
+    void serverKeepsTheLaterKeysOfAnAbandonedRotation() throws Exception {
+        rotateAndRecord();
+        operation = "forced";
+        now = now.plusSeconds(1);
+        trustBoth();
+        on("b", ServerSteps::signNew);
+        SharedSecrets later = SharedSecrets.read(pki("b"));
+
+        exchangeKeys();
+
+        assertEquals(later, SharedSecrets.read(pki("b")));
+    }
+
+    private void rotateAndRecord() throws Exception {
+        rotate();
+        store.putPending(new RotationStore.Pending(CaBundle.read(pki("a"), now).signerPem(), now));
+    }
+
+    private void rotateAndRevert() throws Exception {
+        rotateAndRecord();
+        Files.move(pki("b"), pki("lost"));
+        join("b", template);
+    }
+
+    private MissedRotation missed(String server) throws IOException {
+        ServerConfig config = config(server);
+        return new MissedRotation(
+                config,
+                store,
+                new ServerSteps(config, store, Optional::empty, () -> now),
+                () -> now);
+    }
+
+    private void exchangeKeys() throws IOException {
+        MissedRotation b = missed("b");
+        b.sync(CaBundle.read(pki("b"), now));
+        missed("a").sync(CaBundle.read(pki("a"), now));
+        b.sync(CaBundle.read(pki("b"), now));
+    }
 }

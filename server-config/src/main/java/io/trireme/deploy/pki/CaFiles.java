@@ -175,6 +175,28 @@ public record CaFiles(Path pkiDir) {
             write(name, signing.files().get(name));
         }
         trust(List.of(signing, other));
+        reissue(config, now);
+    }
+
+    /**
+     * Takes over what another server has {@link #read}, whose bundles must hold the present CAs
+     * too.
+     */
+    public void adopt(SharedSecrets theirs, ServerConfig config, Instant now) throws IOException {
+        trust(List.of(theirs));
+        for (String name : KEYS) {
+            write(name, theirs.files().get(name));
+        }
+        reissue(config, now);
+    }
+
+    /** Whether the CA that signs is the successor of one of these. */
+    public boolean succeeds(List<X509Certificate> cas, Instant now) throws IOException {
+        return open("ca", now).crossCertificate().stream()
+                .anyMatch(cross -> ClusterTrust.isSignedBy(cross, cas));
+    }
+
+    private void reissue(ServerConfig config, Instant now) throws IOException {
         for (var renewal : certificates(config)) {
             renewal.files().recover();
             if (renewal.findObstacle().isPresent()) {
