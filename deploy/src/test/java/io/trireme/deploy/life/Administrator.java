@@ -142,6 +142,8 @@ public final class Administrator implements Feature {
                 });
         boolean succeeded = runs.stream().map(this::await).reduce(false, Boolean::logicalOr);
         world.writeListeners().remove(listener);
+        // An interrupted command takes time to exit, or it would end just as its accident begins.
+        interruption.ifPresent(_ -> world.scheduler().sleep(Duration.ofMillis(1)));
         if (!succeeded
                 && runs.stream()
                         .allMatch(

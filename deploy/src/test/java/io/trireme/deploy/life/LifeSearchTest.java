@@ -32,25 +32,45 @@ import java.util.regex.Pattern;
 /** Long searches with new seeds, and the replay of a plan. */
 @ExtendWith(Simulated.class)
 final class LifeSearchTest {
+    private static final int LIVES_PER_PAIR_MAX = 500;
+
     @Test
     @EnabledIfSystemProperty(named = "life.seconds", matches = ".+")
     void newSeedsKeepTheInvariants() throws IOException {
         List<StepType> types = chosenSteps();
-        var met = new PairMatrix();
-        var attempted = new PairMatrix();
-        var failures = new ArrayList<Long>();
-        long first = Long.getLong("life.seed", 1);
-        long seed = first;
-        int rounds = 0;
+        var search = new Search();
         for (var time = Stopwatch.createStarted();
-                time.elapsed().toSeconds() < Long.getLong("life.seconds");
-                seed++) {
-            // Failed commands count half, so that a pair that is always rejected does not fill the
+                time.elapsed().toSeconds() < Long.getLong("life.seconds"); ) {
+            // Failed commands count half, so that a pair that is often rejected does not fill the
             // plans.
             var weights = new PairMatrix();
-            weights.addAll(met);
-            weights.addAll(attempted);
-            Life life = Life.of(plan(seed, types, weights, Integer.getInteger("life.rounds", 6)));
+            weights.addAll(search.met);
+            weights.addAll(search.attempted);
+            search.run(plan(search.seed, types, weights, Integer.getInteger("life.rounds", 6)));
+        }
+        search.report(types);
+        if (isSet("life.pairs")) {
+            for (Pair pair : search.met.missing(types)) {
+                search.runUntilMet(pair, types);
+            }
+            search.report(types);
+        }
+        assertEquals(List.of(), search.failures, "the seeds that failed");
+        if (isSet("life.pairs")) {
+            assertEquals(List.of(), search.met.missing(types), "the pairs that never met");
+        }
+    }
+
+    private static final class Search {
+        private final PairMatrix met = new PairMatrix();
+        private final PairMatrix attempted = new PairMatrix();
+        private final List<Long> failures = new ArrayList<>();
+        private final long first = Long.getLong("life.seed", 1);
+        private long seed = first;
+        private int rounds;
+
+        void run(Plan plan) throws IOException {
+            Life life = Life.of(plan);
             met.addAll(life.pairs());
             attempted.addAll(life.attempts());
             rounds += life.plan().rounds().size();
@@ -58,18 +78,24 @@ final class LifeSearchTest {
                 failures.add(seed);
                 System.out.println(life.save());
             }
+            seed++;
         }
-        System.out.printf(
-                "%d lives, %d rounds, %d of %d pairs, or %d with the commands that failed%n",
-                seed - first,
-                rounds,
-                met.met().size(),
-                Pair.among(types).size(),
-                attempted.met().size());
-        System.out.println("not met: " + met.missing(types));
-        assertEquals(List.of(), failures, "the seeds that failed");
-        if (Boolean.getBoolean("life.pairs")) {
-            assertEquals(List.of(), attempted.missing(types), "the pairs that were never tried");
+
+        void runUntilMet(Pair pair, List<StepType> types) throws IOException {
+            for (int attempt = 0; met.count(pair) == 0 && attempt < LIVES_PER_PAIR_MAX; attempt++) {
+                System.out.printf("seed %d is for %s%n", seed, pair);
+                run(PairPlans.plan(seed, pair, attempt, met.missing(types)));
+            }
+        }
+
+        void report(List<StepType> types) {
+            System.out.printf(
+                    "%d lives, %d rounds, %d of %d pairs; not met: %s%n",
+                    seed - first,
+                    rounds,
+                    met.met().size(),
+                    Pair.among(types).size(),
+                    met.missing(types));
         }
     }
 
@@ -93,9 +119,7 @@ final class LifeSearchTest {
             String text = Files.readString(Path.of(file));
             Life life = Life.of(PlanText.parse(text), Crash.parse(text));
             // A shorter plan has other writes, so its crash would be another.
-            if (life.failed()
-                    && life.crash().equals(Crash.NONE)
-                    && Boolean.getBoolean("life.shorten")) {
+            if (life.failed() && life.crash().equals(Crash.NONE) && isSet("life.shorten")) {
                 life =
                         Life.of(
                                 Shortener.shorten(
@@ -105,6 +129,11 @@ final class LifeSearchTest {
             failed |= life.failed();
         }
         assertFalse(failed);
+    }
+
+    /** Only Maven gives a property without a value the value "true". */
+    private static boolean isSet(String property) {
+        return !System.getProperty(property, "false").equals("false");
     }
 
     private static List<StepType> chosenSteps() {

@@ -146,6 +146,16 @@ final class SimulatedRound {
         return open;
     }
 
+    /** The step at exactly this offset, with the next variant that does not scale it. */
+    static PlannedStep at(PlannedStep step, Duration offset) {
+        int variant =
+                step.variant()
+                        + Math.floorMod(
+                                OFFSET_PERCENTS.indexOf(100) - step.variant(),
+                                OFFSET_PERCENTS.size());
+        return new PlannedStep(step.type(), step.targets(), offset, step.length(), variant);
+    }
+
     static boolean isLong(PlannedStep fault) {
         return fault.variant() % LONG_FAULTS == 1;
     }

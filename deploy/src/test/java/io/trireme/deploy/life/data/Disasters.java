@@ -41,6 +41,9 @@ import java.util.UUID;
 
 /** A lost quorum and a lost site. The {@link Manual} brings the other servers back. */
 public final class Disasters implements Feature {
+    /** The time from the loss of the quorum to the command. */
+    public static final Duration BEFORE_RECOVER = Duration.ofSeconds(5);
+
     private final World world;
     private final Commands commands;
     private boolean done;
@@ -68,7 +71,7 @@ public final class Disasters implements Feature {
     private void loseQuorum(StepContext context) {
         Machine survivor = world.machine(context.targets().getFirst());
         others(survivor).forEach(Machine::powerOff);
-        world.scheduler().sleep(Duration.ofSeconds(5));
+        world.scheduler().sleep(BEFORE_RECOVER);
         done = commands.type(context, survivor, () -> recover(survivor));
     }
 
