@@ -45,6 +45,7 @@ import io.trireme.client.testing.FakeApiServer;
 import io.trireme.controllers.attachdetach.AttachDetachLoop;
 import io.trireme.controllers.cache.ClusterCaches;
 import io.trireme.controllers.fence.FencedFailoverLoop;
+import io.trireme.controllers.fence.Revocations;
 import io.trireme.controllers.loop.ControlLoop;
 import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.ManualLoop;
@@ -83,6 +84,9 @@ final class FencedFailoverTest {
 
     private static final String UNPROVEN =
             "the node's kernel could still write its volume pv. Set node-fence=watchdog, which needs a working watchdog on the node";
+
+    private static final String RESTORED =
+            "its node has not renewed its Lease since the cluster was restored or recovered. Start the node's agent. Or, once the machine is off, run: kubectl taint node a node.kubernetes.io/out-of-service=nodeshutdown:NoExecute";
 
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
     private final FakeApiServer server = new FakeApiServer(() -> now);
@@ -582,6 +586,43 @@ final class FencedFailoverTest {
         assertEquals(1, server.stored(VolumeAttachment.class).size());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"true", "false"})
+    void restoredLeaseMovesNothingUntilItIsRenewed(String driverRevokes)
+            throws InterruptedException {
+        driver.getMetadata().setAnnotations(Map.of(VolumeProof.ANNOTATION, driverRevokes));
+        start();
+        guarded.add(uid);
+        renew(17, uid);
+
+        restore();
+        assertStays(RESTORED);
+
+        renew(17, uid);
+        assertEquals("deleted, tainted", pass(20));
+    }
+
+    @Test
+    void restoredRevocationWaitsForTheNodeAndItsVolumeForANewReport() throws InterruptedException {
+        startGuarded();
+        pass(35.5);
+        now = now.plus(TICK);
+        loop.runDueTimers();
+
+        restore();
+        assertEquals("kept, tainted", pass(60));
+        assertTrue(events.getLast().endsWith(RESTORED), events::toString);
+        assertEquals(List.of(), outOfService());
+
+        guarded.clear();
+        revoked.add(uid);
+        renew(17);
+        assertEquals("deleted, tainted", pass(0.25));
+        assertEquals(List.of("a"), attachedNodes());
+        reportInUse(OTHER_VOLUME);
+        assertEquals(List.of(), attachedNodes());
+    }
+
     private void startGuarded() throws InterruptedException {
         describeAttachment(Map.of("trireme.io/detach-needs-proof", "true"));
         startWithoutRevokingDriver();
@@ -754,5 +795,14 @@ final class FencedFailoverTest {
 
     private Node node() {
         return server.stored(Node.class).getFirst();
+    }
+
+    private void restore() throws InterruptedException {
+        Lease lease = client.resource(Lease.class).require(LEASE);
+        Revocations.markRestored(lease);
+        Lease _ = client.resource(Lease.class).update(lease);
+        awaitCaches();
+        events.clear();
+        newLeader();
     }
 }

@@ -26,12 +26,15 @@ import java.util.TreeSet;
  *     one, and the node removes it once the pod is gone and its volumes are unstaged
  * @param guarded the uids of the pods for which the node also promises that, within the same time,
  *     their volumes are unstaged or its watchdog has reset it. A revocation leaves them listed
+ * @param restored whether the renewal is older than a restore or a recovery. The node may have
+ *     withdrawn it in the lost history, so it proves nothing
  */
 public record FenceDeclaration(
         Duration stopWithin,
         SortedSet<String> pods,
         SortedSet<String> revoked,
-        SortedSet<String> guarded) {
+        SortedSet<String> guarded,
+        boolean restored) {
     public static final FenceDeclaration NONE =
             new FenceDeclaration(Duration.ZERO, new TreeSet<>(), new TreeSet<>());
 
@@ -44,6 +47,9 @@ public record FenceDeclaration(
     /** An agent of 0.3.0 updates {@link #RENEWAL}, but carries {@link #GUARDED} along unread. */
     private static final String GUARDED_RENEWAL = "trireme.io/fence-guarded-renewal";
 
+    /** Names the restored renewal, so that the next one of any agent ends its effect. */
+    private static final String RESTORED_RENEWAL = "trireme.io/fence-restored-renewal";
+
     /** For the enforcer to notice the deadline, and for killed processes to end. */
     private static final Duration KILL_TIME = Duration.ofSeconds(2);
 
@@ -53,6 +59,15 @@ public record FenceDeclaration(
         pods = Collections.unmodifiableSortedSet(new TreeSet<>(pods));
         revoked = Collections.unmodifiableSortedSet(new TreeSet<>(revoked));
         guarded = Collections.unmodifiableSortedSet(new TreeSet<>(guarded));
+    }
+
+    /** The declaration of a new renewal. */
+    public FenceDeclaration(
+            Duration stopWithin,
+            SortedSet<String> pods,
+            SortedSet<String> revoked,
+            SortedSet<String> guarded) {
+        this(stopWithin, pods, revoked, guarded, /* restored= */ false);
     }
 
     /** A declaration that promises nothing about volumes. */
@@ -77,7 +92,8 @@ public record FenceDeclaration(
                 revokedIn(lease),
                 annotation(lease, GUARDED_RENEWAL).equals(renewal(lease))
                         ? uids(lease, GUARDED)
-                        : new TreeSet<>());
+                        : new TreeSet<>(),
+                annotation(lease, RESTORED_RENEWAL).equals(renewal(lease)));
     }
 
     /** The revoked pods, whichever program renewed the Lease last. */
@@ -107,7 +123,13 @@ public record FenceDeclaration(
         left.removeAll(Set.copyOf(uids));
         var all = new TreeSet<>(revoked);
         all.addAll(uids);
-        return new FenceDeclaration(stopWithin, left, all, guarded);
+        return new FenceDeclaration(stopWithin, left, all, guarded, restored);
+    }
+
+    /** The pods stay listed, because another boot of the node must still wait for them. */
+    public FenceDeclaration asRestored() {
+        return new FenceDeclaration(
+                stopWithin, pods, revoked, new TreeSet<>(), /* restored= */ !isEmpty());
     }
 
     /** Replaces the declaration in a Lease whose {@code renewTime} is already set. */
@@ -115,7 +137,7 @@ public record FenceDeclaration(
         var annotations =
                 new TreeMap<String, String>(
                         requireNonNullElse(lease.getMetadata().getAnnotations(), Map.of()));
-        List.of(RENEWAL, SECONDS, PODS, REVOKED, GUARDED, GUARDED_RENEWAL)
+        List.of(RENEWAL, SECONDS, PODS, REVOKED, GUARDED, GUARDED_RENEWAL, RESTORED_RENEWAL)
                 .forEach(annotations::remove);
         if (!isEmpty()) {
             annotations.put(RENEWAL, renewal(lease));
@@ -126,6 +148,9 @@ public record FenceDeclaration(
         if (!guarded.isEmpty()) {
             annotations.put(GUARDED_RENEWAL, renewal(lease));
             annotations.put(GUARDED, String.join(",", guarded));
+        }
+        if (restored) {
+            annotations.put(RESTORED_RENEWAL, renewal(lease));
         }
         lease.getMetadata().setAnnotations(annotations);
     }

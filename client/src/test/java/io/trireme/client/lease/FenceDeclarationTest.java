@@ -1,6 +1,8 @@
 package io.trireme.client.lease;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -72,5 +74,17 @@ final class FenceDeclarationTest {
 
         assertEquals(pods, FenceDeclaration.of(lease).pods());
         assertEquals(Set.of(), FenceDeclaration.of(lease).guarded());
+    }
+
+    @Test
+    void renewalThatCarriesTheMarkAlongIsNotRestored() {
+        FenceDeclaration.of(lease).asRestored().writeTo(lease);
+        assertTrue(FenceDeclaration.of(lease).restored());
+
+        lease.getSpec().setRenewTime(lease.getSpec().getRenewTime().plusSeconds(1));
+        lease.getMetadata().getAnnotations().put("trireme.io/fence-renewal", "2500");
+
+        assertEquals(Set.of("a", "b"), FenceDeclaration.of(lease).pods());
+        assertFalse(FenceDeclaration.of(lease).restored());
     }
 }

@@ -1,6 +1,6 @@
 package io.trireme.controllers.attachdetach;
 
-import static io.trireme.controllers.attachdetach.AttachmentState.NEEDS_PROOF;
+import static io.trireme.controllers.volume.FencedVolumes.NEEDS_PROOF;
 
 import com.codahale.metrics.MetricRegistry;
 

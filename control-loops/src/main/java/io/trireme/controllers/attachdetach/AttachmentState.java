@@ -28,9 +28,6 @@ record AttachmentState(
         List<Pod> pods,
         Optional<VolumeAttachment> attachment) {
 
-    /** On the VolumeAttachment of a fenced pod, which outlives the pod: no timeout detaches it. */
-    static final String NEEDS_PROOF = "trireme.io/detach-needs-proof";
-
     static List<AttachedVolume> attachedTo(Node node) {
         return node.getStatus() == null ? List.of() : node.getStatus().getVolumesAttached();
     }
@@ -96,7 +93,7 @@ record AttachmentState(
     boolean needsProof() {
         return attachment
                 .map(one -> one.getMetadata().getAnnotations())
-                .filter(annotations -> annotations.containsKey(NEEDS_PROOF))
+                .filter(annotations -> annotations.containsKey(FencedVolumes.NEEDS_PROOF))
                 .isPresent();
     }
 

@@ -127,6 +127,11 @@ public final class FailoverObstacles {
     }
 
     private Optional<String> findUndeclared(Pod pod) {
+        if (declaration.restored()) {
+            return Optional.of(
+                    "its node has not renewed its Lease since the cluster was restored or recovered. Start the node's agent. Or, once the machine is off, run: kubectl taint node %s %s=nodeshutdown:NoExecute"
+                            .formatted(PodStates.node(pod), FencedPods.OUT_OF_SERVICE));
+        }
         if (declaration.pods().contains(uid(pod))) {
             return Optional.empty();
         }

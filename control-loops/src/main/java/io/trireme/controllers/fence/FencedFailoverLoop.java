@@ -143,7 +143,10 @@ public final class FencedFailoverLoop {
         List<Pod> unfinished = caches.pods().byIndex(FENCED, name);
         List<Pod> fenced =
                 unfinished.stream()
-                        .filter(pod -> !declaration.revoked().contains(uid(pod)))
+                        .filter(
+                                pod ->
+                                        declaration.restored()
+                                                || !declaration.revoked().contains(uid(pod)))
                         .toList();
         if (fenced.isEmpty()) {
             silences.remove(name);
@@ -171,7 +174,9 @@ public final class FencedFailoverLoop {
             }
             throw e;
         }
-        if (!declaration.isEmpty()) {
+        // In the lost history, the node may have staged a revoked pod's volumes for another pod.
+        boolean unconfirmed = declaration.restored() && !declaration.revoked().isEmpty();
+        if (!declaration.isEmpty() && !unconfirmed) {
             new RevokedPods(caches, volumes, term).remove(lease.orElseThrow());
             if (node.isEmpty() && unfinished.isEmpty()) {
                 deleteIfOrphaned(lease.orElseThrow());
@@ -192,7 +197,9 @@ public final class FencedFailoverLoop {
                 .find(pod)
                 .map(
                         found ->
-                                node.isEmpty() && volumes.needsProofFromNode(pod)
+                                node.isEmpty()
+                                                && (declaration.restored()
+                                                        || volumes.needsProofFromNode(pod))
                                         ? NODE_DELETED
                                         : found);
     }

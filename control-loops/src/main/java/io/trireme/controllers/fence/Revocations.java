@@ -34,4 +34,10 @@ public final class Revocations {
         uids.retainAll(declaration.revoked());
         return uids;
     }
+
+    /** Takes the proofs out of a restored Lease. Its revocations wait for the next renewal. */
+    public static void markRestored(Lease lease) {
+        FenceDeclaration.of(lease).asRestored().writeTo(lease);
+        lease.getMetadata().getAnnotations().remove(GUARDED);
+    }
 }

@@ -26,6 +26,9 @@ public record FencedVolumes(
      */
     public static final String RELEASED = "trireme.io/released-by-fence";
 
+    /** On the VolumeAttachment of a fenced pod, which outlives the pod: no timeout detaches it. */
+    public static final String NEEDS_PROOF = "trireme.io/detach-needs-proof";
+
     public static FencedVolumes from(RequiredInformers informers) {
         return new FencedVolumes(
                 informers.informer(PersistentVolumeClaim.class),

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachmentBuilder;
 import io.trireme.api.volume.CsiVolumeId;
+import io.trireme.controllers.volume.FencedVolumes;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -103,7 +104,7 @@ final class AttachmentPlanTest {
                 new VolumeAttachmentBuilder()
                         .withNewMetadata()
                         .addToAnnotations(
-                                facts.contains("marked") ? AttachmentState.NEEDS_PROOF : "other",
+                                facts.contains("marked") ? FencedVolumes.NEEDS_PROOF : "other",
                                 "true")
                         .withDeletionTimestamp(
                                 facts.contains("detaching") ? "2030-01-01T00:00:00Z" : null)

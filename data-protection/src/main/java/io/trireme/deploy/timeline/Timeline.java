@@ -100,11 +100,22 @@ public record Timeline(Store store, String clusterId) {
     }
 
     void recordAncestors() {
-        Bytes ids = Bytes.utf8(String.join("\n", ancestors()));
-        var stored = (RangeOutcome.Found) store.range(RangeRequest.of(StoreHistory.ANCESTORS_KEY));
-        if (stored.entries().stream().noneMatch(entry -> entry.value().equals(ids))) {
-            store.commitOverQuota(Transaction.put(StoreHistory.ANCESTORS_KEY, ids));
+        if (isNewlyRestored()) {
+            store.commitOverQuota(Transaction.put(StoreHistory.ANCESTORS_KEY, ancestorIds()));
         }
+    }
+
+    /** Whether the cluster was restored or recovered, and no server has recorded that yet. */
+    public boolean isNewlyRestored() {
+        if (ancestors().isEmpty()) {
+            return false;
+        }
+        var stored = (RangeOutcome.Found) store.range(RangeRequest.of(StoreHistory.ANCESTORS_KEY));
+        return stored.entries().stream().noneMatch(entry -> entry.value().equals(ancestorIds()));
+    }
+
+    private Bytes ancestorIds() {
+        return Bytes.utf8(String.join("\n", ancestors()));
     }
 
     /** Waits until this member has applied all that is committed; false without a quorum. */

@@ -1,7 +1,9 @@
 package io.trireme.deploy.timeline;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.timeline.Position;
@@ -147,5 +149,17 @@ class TimelineTest {
         public HistoryPoint.Match match(HistoryPoint point) {
             return history.match(point);
         }
+    }
+
+    @Test
+    void everyRestoreIsNewUntilItsOwnAncestorsAreRecorded() {
+        assertFalse(restored("a").isNewlyRestored());
+        Timeline second = restored("c", "b", "a");
+        second.store().commit(Transaction.put(StoreHistory.ANCESTORS_KEY, Bytes.utf8("a")));
+        assertTrue(second.isNewlyRestored());
+
+        second.recordAncestors();
+
+        assertFalse(second.isNewlyRestored());
     }
 }

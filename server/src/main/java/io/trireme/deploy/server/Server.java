@@ -379,7 +379,12 @@ public final class Server implements AutoCloseable {
                                                 leadsLog,
                                                 resources::excludeEndpoints),
                                 () -> ResourceMetrics.start(metricsServer, api, store),
-                                timeline::startRecordingAncestors,
+                                () -> {
+                                    // The record of the ancestors also marks this as done.
+                                    new RestoredProofs(encryption.store())
+                                            .withdrawIf(timeline::isNewlyRestored);
+                                    return timeline.startRecordingAncestors();
+                                },
                                 () -> operations.start(leadsLog),
                                 () -> operations.startAddons(leadsLog),
                                 () -> clusterInfo.start(leadsLog),
