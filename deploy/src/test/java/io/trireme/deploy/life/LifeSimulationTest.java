@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -119,6 +120,24 @@ final class LifeSimulationTest {
         assertTrue(
                 life.trace().stream()
                         .anyMatch(line -> line.contains("received the keys of a CA rotation")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                """
+                seed 2700330148
+                servers 3
+                round
+                join on=1 variant=65
+                disk-slow on=1 at=150ms for=8844ms variant=329
+                bucket-down at=150ms for=3488ms variant=472
+                quota-full at=150ms for=6188ms variant=318
+                """,
+                "seed 2700330221\nservers 3\nround\nundelete variant=109"
+            })
+    void checksWaitForAnArchiveThatIsLate(String plan) throws IOException {
+        passing(Life.of(PlanText.parse(plan)));
     }
 
     private static Plan alone(String step) {

@@ -11,6 +11,7 @@ import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.history.HistoryClient;
 import io.trireme.deploy.history.HistoryRoutes;
 import io.trireme.deploy.history.Undelete;
+import io.trireme.deploy.wait.Wait;
 
 import tools.jackson.databind.JsonNode;
 
@@ -72,7 +73,14 @@ final class Undeletes implements Feature {
         return "s" + number;
     }
 
-    private void createAndDelete() {
+    private void createAndDelete() throws IOException, InterruptedException {
+        Wait.upTo(Duration.ofMinutes(1))
+                .until(
+                        "the archives to begin",
+                        () ->
+                                world.servers().stream()
+                                        .allMatch(
+                                                one -> one.archive().status().since().isPresent()));
         number++;
         losses = world.possibleLosses();
         AdminClient client = world.administrator().client();

@@ -37,7 +37,7 @@ import java.util.Set;
 
 /** The off-site directory, its faults, and the recovery keys that the administrator keeps. */
 public final class Bucket implements Feature {
-    private static final Duration UPLOAD_LIMIT = Duration.ofMinutes(7);
+    static final Duration UPLOAD_LIMIT = Duration.ofMinutes(7);
 
     private final World world;
 

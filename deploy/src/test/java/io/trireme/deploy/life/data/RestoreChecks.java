@@ -14,6 +14,7 @@ import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.deploy.pki.RecoveryKeys;
 import io.trireme.deploy.pki.SharedSecrets;
+import io.trireme.deploy.wait.Wait;
 import io.trireme.store.KeyValue;
 import io.trireme.store.LeaseId;
 import io.trireme.store.backup.BackupReader;
@@ -56,9 +57,15 @@ public final class RestoreChecks implements Feature {
     @Override
     public void observe() throws IOException, InterruptedException {
         ServerProcess server = bucket().writeAndAwaitUpload();
+        long revision = server.process().submit(server.store()::currentRevision).join().value();
+        // A change has the time at which it is archived, and the upload may have been of an earlier
+        // one.
+        Wait.upTo(Bucket.UPLOAD_LIMIT)
+                .until(
+                        "the upload of revision " + revision,
+                        () -> covers(bucket().directory(), revision));
         Thread.sleep(100);
         Instant time = Instant.now();
-        long revision = server.process().submit(server.store()::currentRevision).join().value();
         var now =
                 new Moment(
                         bucket().directory(),
@@ -72,11 +79,7 @@ public final class RestoreChecks implements Feature {
         check(now, bucket().url(), new RestoreTarget.AtTime(time), presentKey);
         if (!moments.isEmpty()) {
             Moment earlier = world.pick(moments);
-            if (ArchiveSource.stretches(new ArchiveUrl.Directory(earlier.directory)).stream()
-                    .anyMatch(
-                            one ->
-                                    one.firstRevision() <= earlier.revision
-                                            && earlier.revision <= one.lastRevision())) {
+            if (covers(earlier.directory, earlier.revision)) {
                 check(
                         earlier,
                         earlier.directory,
@@ -88,6 +91,11 @@ public final class RestoreChecks implements Feature {
         server.archive().status().notices().stream()
                 .filter(text -> text.contains("writes that the cluster has lost"))
                 .forEach(text -> world.observe(new Observation.LossReport(world.now(), text)));
+    }
+
+    private static boolean covers(Path directory, long revision) throws IOException {
+        return ArchiveSource.stretches(new ArchiveUrl.Directory(directory)).stream()
+                .anyMatch(one -> one.firstRevision() <= revision && revision <= one.lastRevision());
     }
 
     private void check(Moment moment, Path url, RestoreTarget target, RecoveryKeys keys) {
