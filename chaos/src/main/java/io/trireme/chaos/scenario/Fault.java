@@ -182,6 +182,7 @@ public final class Fault {
             }
             session.progress().accept("healing");
             endNanos = Optional.of(System.nanoTime());
+            servers.forEach(load.status()::recordRepair);
             for (Cleanup.Entry repair : repairs) {
                 load.slowlyDuring(repair::run);
             }

@@ -19,7 +19,8 @@ import java.util.stream.Stream;
  * @param polls in order for each server
  * @param injected the faults under which a server may still respond and claim to be ready
  */
-record StatusHistory(List<Poll> polls, List<Reading> readings, List<Faulty> injected) {
+record StatusHistory(
+        List<Poll> polls, List<Reading> readings, List<Faulty> injected, List<Repair> repairs) {
     private static final Duration GRACE_MIN = Duration.ofSeconds(5);
     static final Duration GRACE_MAX = Duration.ofSeconds(30);
 
@@ -28,6 +29,9 @@ record StatusHistory(List<Poll> polls, List<Reading> readings, List<Faulty> inje
 
     /** A request for a server's own state. One without a response is not ready. */
     record Poll(String server, long startNanos, long endNanos, boolean ready) {}
+
+    /** The moment at which the repair of a server began. */
+    record Repair(String server, long nanos) {}
 
     /** A report on the whole cluster, by a server or by the command. */
     record Reading(String source, long startNanos, long endNanos, StatusReport report) {}
@@ -54,7 +58,9 @@ record StatusHistory(List<Poll> polls, List<Reading> readings, List<Faulty> inje
         var findings = new ArrayList<String>();
         var summary = new StringJoiner("; ").add(readings.size() + " reports");
         List<Faulty> all = Stream.concat(injected.stream(), observed().stream()).toList();
-        all.forEach(fault -> findFalseHealthy(fault).ifPresent(findings::add));
+        all.stream()
+                .flatMap(this::splitAtRepair)
+                .forEach(fault -> findFalseHealthy(fault).ifPresent(findings::add));
         injected.forEach(fault -> findMissingCause(fault).ifPresent(findings::add));
         for (Faulty fault : injected.isEmpty() ? all : injected) {
             findNaming(fault)
@@ -89,6 +95,31 @@ record StatusHistory(List<Poll> polls, List<Reading> readings, List<Faulty> inje
         }
         runs.addAll(open.values());
         return runs;
+    }
+
+    /**
+     * A restarted server can be ready for its peers while the first polls still time out. So after
+     * a repair, the grace period begins again with the first report that calls the server healthy.
+     */
+    private Stream<Faulty> splitAtRepair(Faulty fault) {
+        Optional<Long> repaired =
+                repairs.stream()
+                        .filter(repair -> repair.server().equals(fault.server()))
+                        .map(Repair::nanos)
+                        .filter(nanos -> nanos > fault.startNanos() && nanos < fault.endNanos())
+                        .min(Long::compare);
+        if (repaired.isEmpty()) {
+            return Stream.of(fault);
+        }
+        long back =
+                readings.stream()
+                        .filter(reading -> reading.report().callsHealthy(fault.server()))
+                        .mapToLong(Reading::startNanos)
+                        .filter(nanos -> nanos >= repaired.get())
+                        .reduce(fault.endNanos(), Math::min);
+        return Stream.of(
+                new Faulty(fault.server(), fault.startNanos(), repaired.get(), fault.keyword()),
+                new Faulty(fault.server(), back, fault.endNanos(), fault.keyword()));
     }
 
     private Optional<String> findFalseHealthy(Faulty fault) {

@@ -4,6 +4,7 @@ import io.trireme.chaos.report.CheckResult;
 import io.trireme.chaos.scenario.StatusHistory.Faulty;
 import io.trireme.chaos.scenario.StatusHistory.Poll;
 import io.trireme.chaos.scenario.StatusHistory.Reading;
+import io.trireme.chaos.scenario.StatusHistory.Repair;
 import io.trireme.chaos.targets.NotRunException;
 import io.trireme.chaos.targets.ServerState;
 import io.trireme.chaos.targets.StatusReport;
@@ -27,6 +28,7 @@ final class StatusRecorder implements AutoCloseable {
     private final Session session;
     private final List<Thread> threads = new ArrayList<>();
     private final List<Faulty> injected = new ArrayList<>();
+    private final List<Repair> repairs = new ArrayList<>();
     private final Queue<Poll> polls = new ConcurrentLinkedQueue<>();
     private final Queue<Reading> readings = new ConcurrentLinkedQueue<>();
 
@@ -116,6 +118,10 @@ final class StatusRecorder implements AutoCloseable {
         return report.filter(found -> found.callsHealthy(victim)).isEmpty();
     }
 
+    void recordRepair(String server) {
+        repairs.add(new Repair(server, System.nanoTime()));
+    }
+
     void add(Faulty fault) {
         injected.add(fault);
     }
@@ -125,7 +131,8 @@ final class StatusRecorder implements AutoCloseable {
             throw new NotRunException(
                     "cannot read the status: " + failure.get().getMessage(), failure.get());
         }
-        return new StatusHistory(List.copyOf(polls), List.copyOf(readings), injected).check();
+        return new StatusHistory(List.copyOf(polls), List.copyOf(readings), injected, repairs)
+                .check();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.trireme.chaos.report.CheckResult;
 import io.trireme.chaos.scenario.StatusHistory.Faulty;
 import io.trireme.chaos.scenario.StatusHistory.Poll;
 import io.trireme.chaos.scenario.StatusHistory.Reading;
+import io.trireme.chaos.scenario.StatusHistory.Repair;
 import io.trireme.chaos.targets.StatusReport;
 
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,7 @@ final class StatusHistoryTest {
     private final List<Poll> polls = new ArrayList<>();
     private final List<Reading> readings = new ArrayList<>();
     private final List<Faulty> injected = new ArrayList<>();
+    private final List<Repair> repairs = new ArrayList<>();
 
     @Test
     void causeWithinFiveSecondsPasses() {
@@ -106,6 +108,22 @@ final class StatusHistoryTest {
     }
 
     @Test
+    void repairedServerGetsOneMoreGracePeriodFromItsFirstHealthyReport() {
+        poll("a", 0, 2, false);
+        repairs.add(new Repair("a", 60 * SECOND));
+        poll("a", 140, 142, false);
+        report("b", 130, HEALTHY);
+        report("b", 135, HEALTHY);
+        assertFindings();
+
+        report("b", 59, HEALTHY);
+        report("b", 136, HEALTHY);
+        assertFindings(
+                "b reported a as healthy 59.0 s into its fault; the limit was 5.0 s",
+                "b reported a as healthy 6.0 s into its fault; the limit was 5.0 s");
+    }
+
+    @Test
     void responseThatOverlapsTheRepairMayBeHealthy() {
         stallUntil(20);
         report("b", 2, STALL);
@@ -149,7 +167,7 @@ final class StatusHistoryTest {
     }
 
     private CheckResult check() {
-        return new StatusHistory(polls, readings, injected).check();
+        return new StatusHistory(polls, readings, injected, repairs).check();
     }
 
     private void assertFindings(String... expected) {
