@@ -59,7 +59,10 @@ record Unstaging(String podUid, PodDirectory directory, CsiVolumes csi, VolumeFe
         Staging reached = Staging.UNSTAGED;
         var drivers = Deadline.in(DRIVER_TIMEOUT);
         for (CsiRecord record : csi.records(podUid)) {
-            if (guarded && !tryRelease(record, drivers)) {
+            if (guarded && !hasMounts(record)) {
+                // The driver can finish when the watchdog has stopped.
+                reached = Staging.UNMOUNTED;
+            } else if (guarded && !tryRelease(record, drivers)) {
                 // Another pod's call may hold the volume's lock, so wait for it only if needed.
                 if (hasMounts(record)) {
                     csi.unmount(podUid, record);

@@ -81,6 +81,9 @@ final class UnstagingScenarios implements AutoCloseable {
         assertFalse(node.volumes.hasNetworkMounts("a"));
 
         driver.hanging.clear();
+        assertEquals(
+                Staging.UNMOUNTED, node.volumes.unstage("a"), "a guard waits for no driver twice");
+
         node.fence.guarded.clear();
         assertEquals(Staging.UNSTAGED, node.volumes.unstage("a"));
         assertEquals(1, driver.requests(Csi.NodeUnstageVolumeRequest.class).size());
