@@ -178,6 +178,10 @@ final class CephFailoverIT {
         Instance first = startWithWatchdog("busy");
         UmlMachine worker = cluster.worker(first.node());
 
+        assertEquals(
+                "1000\n1000",
+                worker.succeed(
+                        "cd /sys/fs/cgroup; cat trireme-fence/cpu.weight system.slice/trireme-agent.service/cpu.weight"));
         worker.succeed(
                 "systemd-run --unit=busy sh -c 'for i in $(seq %d); do sha1sum /dev/zero & done; sleep infinity'"
                         .formatted(Integer.getInteger("fence.busy.spinners", 4)));

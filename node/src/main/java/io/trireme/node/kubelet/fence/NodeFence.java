@@ -35,6 +35,10 @@ public final class NodeFence implements LeaseExtension, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeFence.class);
     private static final Duration RENEW_PERIOD = Duration.ofSeconds(1);
     private static final Duration RENEW_TIMEOUT = Duration.ofSeconds(3);
+
+    /** A renewal after a failure reads the Lease first, and its node may only be slow. */
+    private static final Duration RENEW_AGAIN_TIMEOUT = Duration.ofSeconds(6);
+
     private static final Duration TICK = Duration.ofMillis(250);
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration IDLE = Duration.ofDays(1);
@@ -58,6 +62,7 @@ public final class NodeFence implements LeaseExtension, AutoCloseable {
 
     private volatile String boot = "";
     private volatile boolean observed;
+    private volatile boolean unconfirmed;
     private volatile Set<String> onDisk = Set.of();
     private volatile Optional<String> diskProblem = Optional.empty();
 
@@ -173,7 +178,10 @@ public final class NodeFence implements LeaseExtension, AutoCloseable {
     public LeaseTiming adjust(LeaseTiming timing) {
         return locked(state::isEmpty) || timing.period().compareTo(RENEW_PERIOD) <= 0
                 ? timing
-                : new LeaseTiming(timing.duration(), RENEW_PERIOD, RENEW_TIMEOUT);
+                : new LeaseTiming(
+                        timing.duration(),
+                        RENEW_PERIOD,
+                        unconfirmed ? RENEW_AGAIN_TIMEOUT : RENEW_TIMEOUT);
     }
 
     /**
@@ -211,8 +219,9 @@ public final class NodeFence implements LeaseExtension, AutoCloseable {
         }
         FenceState.Renewal renewal = locked(() -> state.prepare(revoked, Uptime.millis()));
         renewal.declaration().writeTo(lease);
-
+        unconfirmed = true;
         return () -> {
+            unconfirmed = false;
             synchronized (state) {
                 state.confirm(renewal);
             }

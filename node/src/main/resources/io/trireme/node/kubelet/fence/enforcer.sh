@@ -23,6 +23,8 @@ done
 [ -p timer ] || mkfifo timer || exit 1
 exec 8<>timer 2>/dev/null
 echo -1000 >/proc/self/oom_score_adj
+# A nice value counts only inside a cgroup.
+[ ! -e "$mount/trireme-fence/cpu.weight" ] || echo 1000 >"$mount/trireme-fence/cpu.weight"
 
 read_clock() {
   read -r clock _ </proc/uptime

@@ -109,6 +109,19 @@ final class NodeFenceTest {
     }
 
     @Test
+    void renewalAfterAnUnconfirmedOneGetsMoreTime() throws Exception {
+        open();
+        fence.request(pod);
+        awaitDeclared();
+
+        var _ = fence.prepare(node.client.resource(Lease.class).require(LEASE));
+        assertEquals(Duration.ofSeconds(6), fence.adjust(LeaseTiming.STANDARD).timeout());
+
+        renew();
+        assertEquals(Duration.ofSeconds(3), fence.adjust(LeaseTiming.STANDARD).timeout());
+    }
+
+    @Test
     void validLeaseDoesNotStartAPodThatTheApiHasReplaced() throws Exception {
         open();
         fence.request(pod);
