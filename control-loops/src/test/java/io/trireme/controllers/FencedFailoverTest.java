@@ -276,7 +276,8 @@ final class FencedFailoverTest {
         start();
         renew(17, uid);
 
-        assertStays("its volume pv is local to the node");
+        assertStays(
+                "its volume pv is local to the node. Use a StorageClass whose volumes other nodes can mount");
     }
 
     @Test

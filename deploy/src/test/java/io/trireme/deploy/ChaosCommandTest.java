@@ -105,4 +105,20 @@ final class ChaosCommandTest {
         trireme.assertSaid(
                 2, "stateful-failover only", "chaos", "run", "restart", "--dir=a", "--storage=a");
     }
+
+    @Test
+    void previewOfALifePausesAgentsOnlyWithRealNodes() {
+        assertEquals(0, trireme.run("chaos", "life", "--dry-run", "--seed=1", "--minutes=60"));
+        assertFalse(trireme.out.toString().contains("pause-agent"));
+        assertEquals(
+                0,
+                trireme.run(
+                        "chaos",
+                        "life",
+                        "--dry-run",
+                        "--seed=1",
+                        "--minutes=60",
+                        "--runtime=containerd"));
+        assertTrue(trireme.out.toString().contains("pause-agent"));
+    }
 }

@@ -64,7 +64,12 @@ final class LifeIT {
       power-cut on=1,2,3 at=5s for=1s
     """;
         start("short", List.of(replay(plan)))
-                .assertEnds(0, "power-cut: begins", "restoring round 1", "Every invariant held");
+                .assertEnds(
+                        0,
+                        "power-cut: begins",
+                        "restoring round 1",
+                        "round 1 passed",
+                        "Every invariant held");
     }
 
     @Test

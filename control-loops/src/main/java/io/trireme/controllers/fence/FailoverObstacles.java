@@ -107,7 +107,11 @@ public final class FailoverObstacles {
         return volumes.stream()
                 .filter(volume -> isLocal(volume, PodStates.node(pod)))
                 .findFirst()
-                .map(volume -> "its volume " + name(volume) + " is local to the node");
+                .map(
+                        volume ->
+                                "its volume "
+                                        + name(volume)
+                                        + " is local to the node. Use a StorageClass whose volumes other nodes can mount");
     }
 
     /** Drivers pin a volume by labels of their own, so look for another Node that fits. */

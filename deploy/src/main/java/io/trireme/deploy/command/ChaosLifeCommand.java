@@ -110,7 +110,9 @@ public final class ChaosLifeCommand implements Callable<Integer> {
                         shared.report);
         if (shared.dryRun) {
             return display.dryRun(
-                    "a throw-away cluster, which plans without the steps that it cannot run",
+                    plan.isPresent()
+                            ? "a throw-away cluster"
+                            : "a throw-away cluster, if this machine can run every kind of step",
                     plan.orElseGet(() -> preview(options)).toString().lines().toList());
         }
         shared.requireWritableReport();
@@ -148,17 +150,21 @@ public final class ChaosLifeCommand implements Callable<Integer> {
 
     /** A round takes about a minute. */
     private static Plan preview(LifeRun.Options options) {
+        var steps = new ArrayList<>(options.steps());
+        if (!options.cluster().realNodes()) {
+            steps.remove(StepTypes.PAUSE_AGENT);
+        }
         return Planner.plan(
                 options.cluster().seed(),
                 options.cluster().servers(),
-                options.steps(),
+                steps,
                 options.earlier(),
                 (int) options.length().toMinutes());
     }
 
     private static Plan readPlan(Path file) {
         if (!Files.isRegularFile(file)) {
-            throw new ConfigException("--replay " + file + " is not a file");
+            throw new ConfigException("--replay " + file + " does not exist, or is not a file");
         }
         try {
             return PlanText.parse(TextFiles.decode(Files.readAllBytes(file)));

@@ -72,6 +72,10 @@ public record SettingsOperation(SettingsFollower follower, Reports reports, Inst
                 notes.add(
                         "%s is %s, and becomes %s."
                                 .formatted(key, view.describe(key), becomes(key, after, view)));
+                if (key.equals("node-fence") && becomes(key, after, view).startsWith("watchdog")) {
+                    notes.add(
+                            "A node that loses the control plane then resets its machine, with any server on it, unless it unmounts its fenced pods' volumes in time.");
+                }
             }
         }
         return new SettingsPlan(change.id(), keys, live, List.copyOf(view.reports().keySet()))

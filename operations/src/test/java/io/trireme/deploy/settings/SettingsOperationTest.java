@@ -283,4 +283,10 @@ final class SettingsOperationTest {
         start("c").follower.adoptAtStart();
         assertEquals("10s", start("c").follower.report().values().get("lease-duration").text());
     }
+
+    @Test
+    void planWarnsOfResetsOnlyWhenTheNodeFenceIsTurnedOn() throws Exception {
+        assertTrue(set("node-fence=watchdog").notes().getLast().contains("resets its machine"));
+        assertEquals(1, set("node-fence=off").notes().size());
+    }
 }

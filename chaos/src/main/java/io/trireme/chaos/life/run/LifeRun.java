@@ -179,7 +179,10 @@ public final class LifeRun {
         byNeed.forEach(
                 (needs, steps) ->
                         progress.timed(
-                                "left out without " + needs + ": " + String.join(", ", steps)));
+                                "skipping the steps that need "
+                                        + needs
+                                        + ": "
+                                        + String.join(", ", steps)));
         if (replay.isPresent()) {
             if (!start.steps().containsAll(replay.get().types())) {
                 throw new NotRunException("the plan has a step that cannot run here");
@@ -234,8 +237,9 @@ public final class LifeRun {
                 progress.timed(name + " FAILED");
                 return;
             }
+            progress.timed(name + " passed");
         }
-        progress.timed("the end: earlier moments and idle levels");
+        progress.timed("final checks: restores of earlier moments, and leaks");
         parts.add(life.end());
     }
 
