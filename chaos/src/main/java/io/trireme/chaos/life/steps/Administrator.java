@@ -112,6 +112,10 @@ final class Administrator {
                                         .asString("")
                                         .equals(machine.peer().getAuthority()))
                 .isPresent()) {
+            // The only server records its address by itself, shortly after it has become ready.
+            Retries.expect(
+                    site.cluster().servers().size() > 1,
+                    machine + " has not recorded its new address");
             Terminal.requireSuccess(
                     terminal.typeOn(machine, "set-address " + machine.peer().getHost()));
         } else if (member.filter(one -> !Members.isLearner(one)).isEmpty()) {
