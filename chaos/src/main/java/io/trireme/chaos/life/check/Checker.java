@@ -17,6 +17,9 @@ import java.util.stream.Stream;
 
 /** The judge of one life. Any thread may add observations. */
 public final class Checker {
+    private static final Invariant IDLE =
+            new Invariant(
+                    "idle", "Disk, memory and uploads return to their idle levels", Checker::leaks);
     private static final List<Invariant> STANDARD =
             List.of(
                     new Invariant(
@@ -39,10 +42,7 @@ public final class Checker {
                             "credentials",
                             "Revoked credentials fail, and all others work",
                             Checker::wrongCredentials),
-                    new Invariant(
-                            "idle",
-                            "Disk, memory and uploads return to their idle levels",
-                            Checker::leaks));
+                    IDLE);
 
     private final Observations observations = new Observations();
     private final List<Invariant> invariants = new ArrayList<>(STANDARD);
@@ -58,8 +58,10 @@ public final class Checker {
         invariants.add(invariant);
     }
 
+    /** The invariants for a report, which has the idle levels only once they were measured. */
     public synchronized List<Invariant> invariants() {
-        return List.copyOf(invariants);
+        boolean measured = observations.findLast(Usage.class).isPresent();
+        return invariants.stream().filter(one -> measured || !one.equals(IDLE)).toList();
     }
 
     public synchronized void observe(Observation observation) {

@@ -224,4 +224,17 @@ final class CheckerTest {
                         seen -> seen.all(Orphan.class).map(Orphan::name)));
         assertEquals("add-ons: a claim", check(new Orphan("a claim")));
     }
+
+    @Test
+    void idleLevelsAreReportedOnlyOnceMeasured() {
+        var fresh = new Checker();
+        assertEquals(
+                List.of("writes", "agreement", "restores", "operations", "credentials", "status"),
+                fresh.invariants().stream().map(Invariant::name).toList());
+
+        fresh.observe(new Observation.Usage("threads", 10, 5, 10));
+
+        assertEquals(
+                1, fresh.invariants().stream().filter(one -> one.name().equals("idle")).count());
+    }
 }
