@@ -58,7 +58,7 @@ class RatisStoreIT {
 
     @BeforeAll
     static void open() {
-        group = new TestGroup(folder, StoreLimits.DEFAULT, 3).openAll();
+        group = new TestGroup(folder, StoreLimits.DEFAULT, 3).withLongDeadlines().openAll();
     }
 
     @AfterAll

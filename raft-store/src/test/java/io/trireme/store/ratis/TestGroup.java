@@ -52,6 +52,7 @@ public final class TestGroup implements AutoCloseable {
     private final Map<String, InetSocketAddress> joining = new TreeMap<>();
     private final Map<String, RatisStore> stores = new TreeMap<>();
     private final Set<String> waiting = new HashSet<>();
+    private StoreTimeouts timeouts = TIMEOUTS;
 
     public TestGroup(Path folder, StoreLimits limits, int size) {
         this(folder, limits, StoreUpkeep.DEFAULT, size);
@@ -67,6 +68,18 @@ public final class TestGroup implements AutoCloseable {
             peers.put(id, new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port));
             certificates.put(id, authority.issue(id));
         }
+    }
+
+    /** For tests without faults, in which the default deadlines would only measure the machine. */
+    TestGroup withLongDeadlines() {
+        timeouts =
+                new StoreTimeouts(
+                        TIMEOUTS.electionTimeoutMin(),
+                        TIMEOUTS.electionTimeoutMax(),
+                        Duration.ofSeconds(20),
+                        Duration.ofMinutes(1),
+                        HAND_ON_MAX);
+        return this;
     }
 
     /** Ports that stay ours while nobody listens on them. */
@@ -128,7 +141,7 @@ public final class TestGroup implements AutoCloseable {
                         dataFolder(id),
                         certificates.get(id),
                         limits,
-                        TIMEOUTS)
+                        timeouts)
                 .with(upkeep);
     }
 
