@@ -132,7 +132,7 @@ public final class LocalService {
             if (!isStopped()
                     && System.nanoTime() - nextStartNanos >= 0
                     && !isRunning()
-                    && !hasGivenUp()) {
+                    && child.map(LocalService::needsRestart).orElse(true)) {
                 nextStartNanos = System.nanoTime() + START_INTERVAL.toNanos();
                 Process process = builder().start();
                 child = Optional.of(process);
@@ -145,6 +145,13 @@ public final class LocalService {
         } finally {
             starting.unlock();
         }
+    }
+
+    /**
+     * A process stops running some time before its exit code is known, and that code may be final.
+     */
+    static boolean needsRestart(Process process) {
+        return !process.isAlive() && !FINAL_EXITS.contains(process.exitValue());
     }
 
     private ProcessBuilder builder() throws IOException {
