@@ -24,7 +24,6 @@ import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /** A server's archive and its threads. Nothing in it delays a write or fails the server. */
@@ -207,18 +206,8 @@ public final class Archive implements AutoCloseable {
         if (!offReason().isEmpty()) {
             return writable ? BRIEF : Duration.ofMinutes(1);
         }
-        long began = System.nanoTime();
-        var prepared = new AtomicLong(began);
-        follower.follow(
-                () -> {
-                    prepared.set(System.nanoTime());
-                    following.succeeded();
-                });
-        // A store that compacts faster than a backup is taken must not be backed up without a
-        // break.
-        long restNanos = 5 * (prepared.get() - began) - (System.nanoTime() - prepared.get());
-        return Duration.ofNanos(
-                Math.clamp(restNanos, BRIEF.toNanos(), Duration.ofMinutes(5).toNanos()));
+        follower.follow(following::succeeded);
+        return Collections.max(List.of(BRIEF, follower.rest()));
     }
 
     private Duration maintain() throws IOException, InterruptedException {
@@ -238,6 +227,10 @@ public final class Archive implements AutoCloseable {
     }
 
     private String pauseReason() {
+        if (follower.isResting()) {
+            return "it needs another full backup soon after the last one, and takes it within five minutes";
+        }
+
         return follower.isStalled()
                 ? "it has made no progress for a minute; check the disk of " + files.directory()
                 : following.problem();
@@ -266,10 +259,11 @@ public final class Archive implements AutoCloseable {
         }
         try {
             if (!follower.await(current)) {
+                String paused = pauseReason();
                 throw new IOException(
-                        following.problem().isEmpty()
+                        paused.isEmpty()
                                 ? "the archive has not caught up with the store; try again"
-                                : "the archive is paused: " + following.problem());
+                                : "the archive is paused: " + paused);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

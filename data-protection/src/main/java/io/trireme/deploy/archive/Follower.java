@@ -51,6 +51,7 @@ final class Follower {
     private static final int BACKLOG_EVENTS = 500;
 
     private static final Duration WAIT_MAX = Duration.ofSeconds(10);
+    private static final Duration REST_MAX = Duration.ofMinutes(5);
     private static final int LEASES_MAX = 10_000;
 
     /** The TTL for a lease that has ended already; the deletion of its keys follows. */
@@ -70,6 +71,8 @@ final class Follower {
     private final Condition advanced = lock.newCondition();
     private final Countdown stall = new Countdown(Duration.ofMinutes(1));
     private volatile boolean watching;
+    private volatile boolean resting;
+    private long restUntilNanos = System.nanoTime();
     private boolean started;
     private boolean outrun;
 
@@ -110,6 +113,23 @@ final class Follower {
         return watching && stall.isOver();
     }
 
+    /** Whether it is in a pause that is longer than {@link #await} waits. */
+    boolean isResting() {
+        return resting;
+    }
+
+    /**
+     * Begins the pause before the next {@link #follow} and returns its length, which may be
+     * negative. A store that compacts faster than a backup is taken must not be backed up without a
+     * break.
+     */
+    Duration rest() {
+        Duration left =
+                Duration.ofNanos(Math.min(restUntilNanos - System.nanoTime(), REST_MAX.toNanos()));
+        resting = left.compareTo(WAIT_MAX) > 0;
+        return left;
+    }
+
     long gaps() {
         return gaps.get();
     }
@@ -121,6 +141,7 @@ final class Follower {
      */
     void follow(Runnable onFollowing) throws IOException, InterruptedException {
         restartWanted = false;
+        resting = false;
         ArchiveFile start = prepare();
         lock.lock();
         try {
@@ -174,6 +195,7 @@ final class Follower {
         if (end.isPresent() && !outrun && !fulls.isOverLimit()) {
             return end.get();
         }
+        long began = System.nanoTime();
         ArchiveFile full =
                 fulls.take(
                         (revision, time) -> {
@@ -184,6 +206,8 @@ final class Follower {
                             var _ = files.markJump(time);
                             return time;
                         });
+        long ended = System.nanoTime();
+        restUntilNanos = ended + 5 * (ended - began);
         outrun = false;
         fulls.expire();
         if (end.isPresent() && end.get().last() < full.last()) {

@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.trireme.deploy.encryption.Rotations;
 import io.trireme.deploy.pki.EncryptionKey;
+import io.trireme.store.Backup;
 import io.trireme.store.Bytes;
 import io.trireme.store.KeyRange;
 import io.trireme.store.KeyValue;
 import io.trireme.store.Revision;
 import io.trireme.store.Transaction;
+import io.trireme.store.memory.ForwardingStore;
 import io.trireme.store.memory.InMemoryStore;
 
 import org.junit.jupiter.api.Test;
@@ -24,6 +26,9 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 final class LocalArchiveTest {
     @TempDir Path directory;
@@ -113,6 +118,60 @@ final class LocalArchiveTest {
             assertEquals(2, spans.size());
             assertEquals(kept, spans.getFirst().last());
             assertEquals(floor, spans.getLast().first());
+        }
+    }
+
+    @Test
+    void waitForAStartingStoreDoesNotDelayTheNewChain() throws IOException {
+        var store = new SlowStore();
+        try (var server = new TestArchive(directory, store).start()) {
+            server.stop();
+            server.put("/k", "missed");
+            server.put("/k", "missed too");
+            store.compact(server.put("/k", "1"));
+            store.slow.set(true);
+
+            server.start().put("/k", "2");
+
+            assertEquals(List.of("2"), server.values("/k"));
+        }
+    }
+
+    @Test
+    void longPauseBetweenFullBackupsIsReported() throws IOException, InterruptedException {
+        var store =
+                new SlowStore() {
+                    @Override
+                    public Backup backup() {
+                        delay();
+                        return super.backup();
+                    }
+                };
+        try (var server = new TestArchive(directory, store).start()) {
+            var _ = server.archive.purge();
+
+            TestArchive.await(() -> server.warnings().contains("needs another full backup"));
+        }
+    }
+
+    /** Delays the archive's next read of the revision, as a member that replays its log does. */
+    private static class SlowStore extends ForwardingStore {
+        final AtomicBoolean slow = new AtomicBoolean();
+
+        static void delay() {
+            new CompletableFuture<>().completeOnTimeout(true, 5, TimeUnit.SECONDS).join();
+        }
+
+        SlowStore() {
+            super(new InMemoryStore());
+        }
+
+        @Override
+        public Revision currentRevision() {
+            if (Thread.currentThread().getName().equals("archive") && slow.getAndSet(false)) {
+                delay();
+            }
+            return super.currentRevision();
         }
     }
 
