@@ -101,7 +101,10 @@ final class Administrator {
             try {
                 members.admit(machine);
             } catch (IOException e) {
-                if (hasPassed(GRACE, lastRemedyNanos) && hasChangedDisks()) {
+                if (member.isEmpty() && members.find(machine).isPresent()) {
+                    // It has just been added, and needs time to become ready.
+                    lastRemedyNanos = System.nanoTime();
+                } else if (hasPassed(GRACE, lastRemedyNanos) && hasChangedDisks()) {
                     replace(machine, e.getMessage());
                 }
                 throw e;

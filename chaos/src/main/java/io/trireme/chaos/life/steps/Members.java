@@ -50,7 +50,7 @@ record Members(Site site, Terminal terminal) {
         return member.path("role").asString("").equals("learner");
     }
 
-    private Optional<JsonNode> find(LocalMachine machine) throws IOException, InterruptedException {
+    Optional<JsonNode> find(LocalMachine machine) throws IOException, InterruptedException {
         return Optional.ofNullable(
                 site.api()
                         .findMembers()
