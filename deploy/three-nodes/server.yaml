@@ -160,6 +160,10 @@ etcd-bind: 127.0.0.1:2379
 # Whether pods may have privileged containers. Network and storage plugins need it. Default true.
 # allow-privileged: true
 
+# An AdmissionConfiguration with the defaults and exemptions of Pod Security, and the one optional admission plugin.
+# admission-control-config-file: /etc/trireme/admission.yaml
+# enable-admission-plugins: [AlwaysPullImages]
+
 # Feature gates, named as in kube-apiserver's --feature-gates; must be equal on all servers. The only gate enables
 # spec.updateStrategy.rollingUpdate.maxUnavailable for StatefulSets. Default false.
 # feature-gates: [MaxUnavailableStatefulSet=true]

@@ -133,6 +133,7 @@ final class ConfigIT {
                         "authentication-config",
                         "authentication-token-webhook-config-file",
                         "authorization-config",
+                        "admission-control-config-file",
                         "scheduler-config",
                         "encryption-provider-config")) {
             assertHas(wrong.toString(), run(78, "config", "set", key + "=" + wrong));

@@ -25,7 +25,9 @@ import java.util.regex.Pattern;
  */
 public record NamespaceStandards(
         PodStandard enforce, PodStandard audit, PodStandard warn, List<FieldError> errors) {
-    private static final String PREFIX = "pod-security.kubernetes.io/";
+    static final String LEVELS = "must be one of privileged, baseline, restricted";
+    static final String VERSIONS = "must be \"latest\" or \"v1.x\"";
+    static final String PREFIX = "pod-security.kubernetes.io/";
     private static final Pattern VERSION = Pattern.compile("v1\\.(0|[1-9][0-9]{0,8})");
 
     public NamespaceStandards {
@@ -34,15 +36,18 @@ public record NamespaceStandards(
 
     /**
      * @param namespace the whole object
+     * @param defaults the source of each level and version that has no label
      */
-    public static NamespaceStandards of(JsonNode namespace) {
+    public static NamespaceStandards of(JsonNode namespace, PodSecurityConfig defaults) {
         var labels = Fields.at(namespace, "metadata", "labels");
         var errors = new ArrayList<FieldError>();
-        var enforce = standard(labels, "enforce", RESTRICTED, errors);
-        var audit = standard(labels, "audit", PRIVILEGED, errors);
-        var warn = standard(labels, "warn", PRIVILEGED, errors);
+        var enforce = standard(labels, "enforce", defaults.enforce(), RESTRICTED, errors);
+        var audit = standard(labels, "audit", defaults.audit(), PRIVILEGED, errors);
+        var warn = standard(labels, "warn", defaults.warn(), PRIVILEGED, errors);
         // Who makes a workload learns at once that its pods will be refused.
-        if (!labels.has(PREFIX + "warn") && enforce.level() != PRIVILEGED) {
+        if (!labels.has(PREFIX + "warn")
+                && SecurityLevel.find(Fields.text(labels, PREFIX + "enforce")).isPresent()
+                && enforce.level().compareTo(warn.level()) > 0) {
             int minor = labels.has(PREFIX + "warn-version") ? warn.minor() : enforce.minor();
             warn = new PodStandard(enforce.level(), minor);
         }
@@ -50,29 +55,33 @@ public record NamespaceStandards(
     }
 
     private static PodStandard standard(
-            JsonNode labels, String mode, SecurityLevel unreadable, List<FieldError> errors) {
-        var level = PRIVILEGED;
+            JsonNode labels,
+            String mode,
+            PodStandard preset,
+            SecurityLevel unreadable,
+            List<FieldError> errors) {
+        var level = preset.level();
         String label = PREFIX + mode;
         if (labels.has(label)) {
             var named = SecurityLevel.find(Fields.text(labels, label));
             if (named.isEmpty()) {
-                errors.add(error(labels, label, "must be one of privileged, baseline, restricted"));
+                errors.add(error(labels, label, LEVELS));
             }
             level = named.orElse(unreadable);
         }
-        int minor = PodStandard.LATEST;
+        int minor = preset.minor();
         String versionLabel = label + "-version";
         if (labels.has(versionLabel)) {
             var named = minor(Fields.text(labels, versionLabel));
             if (named.isEmpty()) {
-                errors.add(error(labels, versionLabel, "must be \"latest\" or \"v1.x\""));
+                errors.add(error(labels, versionLabel, VERSIONS));
             }
             minor = named.orElse(PodStandard.LATEST);
         }
         return new PodStandard(level, minor);
     }
 
-    private static OptionalInt minor(String version) {
+    static OptionalInt minor(String version) {
         if (version.equals("latest")) {
             return OptionalInt.of(PodStandard.LATEST);
         }

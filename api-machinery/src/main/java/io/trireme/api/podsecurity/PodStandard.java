@@ -12,6 +12,12 @@ import java.util.Optional;
  */
 public record PodStandard(SecurityLevel level, int minor) {
     static final int LATEST = Integer.MAX_VALUE;
+    static final PodStandard PRIVILEGED = new PodStandard(SecurityLevel.PRIVILEGED, LATEST);
+
+    /** Whether both allow the same pods. The privileged level has no versions. */
+    boolean isEquivalent(PodStandard other) {
+        return level == other.level && (level == SecurityLevel.PRIVILEGED || minor == other.minor);
+    }
 
     /**
      * What a pod does that is forbidden, in Kubernetes' order; empty if nothing.

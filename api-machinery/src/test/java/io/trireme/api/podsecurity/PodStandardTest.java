@@ -21,7 +21,8 @@ final class PodStandardTest {
     }
 
     private static NamespaceStandards labelled(String labels) {
-        return NamespaceStandards.of(json("{\"metadata\":{\"labels\":" + labels + "}}"));
+        return NamespaceStandards.of(
+                json("{\"metadata\":{\"labels\":" + labels + "}}"), PodSecurityConfig.DEFAULT);
     }
 
     private static PodStandard standard(String name) {

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.trireme.api.kinds.catalog.FeatureGate;
 import io.trireme.apiserver.authorization.AuthorizationConfig;
-import io.trireme.apiserver.registry.admission.DefaultTolerations;
+import io.trireme.apiserver.registry.admission.AdmissionConfig;
 import io.trireme.apiserver.registry.connect.KubeletConfig;
 import io.trireme.apiserver.registry.service.ServiceNetwork;
 import io.trireme.apiserver.tokens.TokenIssuer;
@@ -25,7 +25,7 @@ import java.util.Set;
  * @param allowPrivileged whether pods may have privileged containers
  * @param features feature gates that are on
  * @param tokens who signs service account tokens; empty if nobody does
- * @param tolerations those that new pods get
+ * @param admission the settings of the built-in admission plugins
  */
 public record RegistryConfig(
         ServiceNetwork services,
@@ -35,7 +35,7 @@ public record RegistryConfig(
         boolean allowPrivileged,
         Set<FeatureGate> features,
         Optional<TokenIssuer> tokens,
-        DefaultTolerations tolerations) {
+        AdmissionConfig admission) {
     public RegistryConfig {
         requireNonNull(services, "services");
         requireNonNull(endpoint, "endpoint");
@@ -47,7 +47,7 @@ public record RegistryConfig(
         }
     }
 
-    /** With Kubernetes' default tolerations. */
+    /** With Kubernetes' default admission plugins. */
     public RegistryConfig(
             ServiceNetwork services,
             Endpoint endpoint,
@@ -64,7 +64,7 @@ public record RegistryConfig(
                 allowPrivileged,
                 features,
                 tokens,
-                DefaultTolerations.STANDARD);
+                AdmissionConfig.DEFAULT);
     }
 
     /**
@@ -145,14 +145,7 @@ public record RegistryConfig(
 
     private RegistryConfig with(ServiceNetwork changed) {
         return new RegistryConfig(
-                changed,
-                endpoint,
-                others,
-                eventTtl,
-                allowPrivileged,
-                features,
-                tokens,
-                tolerations);
+                changed, endpoint, others, eventTtl, allowPrivileged, features, tokens, admission);
     }
 
     public RegistryConfig withAdvertised(Optional<String> address, int port) {
@@ -165,14 +158,7 @@ public record RegistryConfig(
 
     private RegistryConfig with(Endpoint changed) {
         return new RegistryConfig(
-                services,
-                changed,
-                others,
-                eventTtl,
-                allowPrivileged,
-                features,
-                tokens,
-                tolerations);
+                services, changed, others, eventTtl, allowPrivileged, features, tokens, admission);
     }
 
     public RegistryConfig withUpstream(UpstreamConfig upstream, KubeletConfig kubelets) {
@@ -200,17 +186,17 @@ public record RegistryConfig(
                 allowPrivileged,
                 features,
                 tokens,
-                tolerations);
+                admission);
     }
 
     public RegistryConfig withAllowPrivileged(boolean allowed) {
         return new RegistryConfig(
-                services, endpoint, others, eventTtl, allowed, features, tokens, tolerations);
+                services, endpoint, others, eventTtl, allowed, features, tokens, admission);
     }
 
     public RegistryConfig withFeatures(Set<FeatureGate> on) {
         return new RegistryConfig(
-                services, endpoint, others, eventTtl, allowPrivileged, on, tokens, tolerations);
+                services, endpoint, others, eventTtl, allowPrivileged, on, tokens, admission);
     }
 
     public RegistryConfig withTokens(TokenIssuer issuer) {
@@ -222,10 +208,10 @@ public record RegistryConfig(
                 allowPrivileged,
                 features,
                 Optional.of(issuer),
-                tolerations);
+                admission);
     }
 
-    public RegistryConfig withTolerations(DefaultTolerations changed) {
+    public RegistryConfig withAdmission(AdmissionConfig changed) {
         return new RegistryConfig(
                 services, endpoint, others, eventTtl, allowPrivileged, features, tokens, changed);
     }

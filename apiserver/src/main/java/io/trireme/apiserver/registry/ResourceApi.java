@@ -160,7 +160,7 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
                         reader,
                         live,
                         namespaces,
-                        config.tolerations(),
+                        config.admission(),
                         clock,
                         authorizer,
                         served,

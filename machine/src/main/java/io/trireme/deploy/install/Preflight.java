@@ -44,7 +44,11 @@ final class Preflight {
 
     /** A joining server copies these keys from the cluster, but not the files. */
     void checkFiles(ServerConfig server) {
-        Stream.of(server.tokenFile(), server.authorizationConfig(), server.scheduler().file())
+        Stream.of(
+                        server.tokenFile(),
+                        server.authorizationConfig(),
+                        server.admission().file(),
+                        server.scheduler().file())
                 .flatMap(Optional::stream)
                 .filter(file -> !Files.isReadable(file) && !SettingsCopy.owns(server, file))
                 .filter(file -> !ConfiguredFiles.isRestored(server, file))

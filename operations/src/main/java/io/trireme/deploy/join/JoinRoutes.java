@@ -17,6 +17,7 @@ import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.DeleteOptions;
 import io.trireme.deploy.admin.RejectedException;
+import io.trireme.deploy.config.AdmissionSettings;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigKeys;
 import io.trireme.deploy.config.EncryptionSettings;
@@ -164,6 +165,9 @@ public final class JoinRoutes {
         config.scheduler()
                 .file()
                 .ifPresent(file -> shared.put("scheduler-config", file.toString()));
+        config.admission()
+                .file()
+                .ifPresent(file -> shared.put(AdmissionSettings.FILE, file.toString()));
         // The files of cluster settings travel with those.
         shared.entrySet()
                 .removeIf(

@@ -86,6 +86,7 @@ public final class ConfigKeys {
                 """
                 token-file authorization-config authentication-config authentication-token-webhook-config-file
                 audit-policy-file audit-webhook-config-file scheduler-config encryption-provider-config
+                admission-control-config-file
                 """);
         add(
                 keys,
@@ -108,7 +109,7 @@ public final class ConfigKeys {
                 horizontal-pod-autoscaler-sync-period horizontal-pod-autoscaler-downscale-stabilization
                 horizontal-pod-autoscaler-tolerance horizontal-pod-autoscaler-cpu-initialization-period
                 horizontal-pod-autoscaler-initial-readiness-delay
-                disable-metrics-server disable-scheduler
+                disable-metrics-server disable-scheduler enable-admission-plugins
                 """);
         return Collections.unmodifiableSortedMap(keys);
     }

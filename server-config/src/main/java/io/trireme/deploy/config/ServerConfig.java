@@ -80,7 +80,8 @@ public record ServerConfig(
         AuditSettings audit,
         AuthenticationSettings authentication,
         RepairSettings repair,
-        List<String> certificateNames) {
+        List<String> certificateNames,
+        AdmissionSettings admission) {
 
     public static final String SERVICE_CIDR_DEFAULT = "10.0.0.0/24";
 
@@ -141,7 +142,7 @@ public record ServerConfig(
                 network);
     }
 
-    /** Without further certificate names. */
+    /** Without further certificate names, and with the default admission plugins. */
     public ServerConfig(
             String name,
             String clusterId,
@@ -204,7 +205,8 @@ public record ServerConfig(
                 audit,
                 authentication,
                 repair,
-                List.of());
+                List.of(),
+                AdmissionSettings.DEFAULT);
     }
 
     /** With the default self-repair. */
@@ -413,7 +415,8 @@ public record ServerConfig(
                         AuditSettings.load(settings),
                         AuthenticationSettings.load(settings),
                         RepairSettings.load(settings),
-                        CertificateNames.load(settings));
+                        CertificateNames.load(settings),
+                        AdmissionSettings.load(settings));
         settings.refuseUnknown();
         return config;
     }

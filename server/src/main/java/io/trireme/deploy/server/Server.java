@@ -11,7 +11,6 @@ import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.apiserver.metrics.SummingRegistry;
 import io.trireme.apiserver.registry.RegistryConfig;
 import io.trireme.apiserver.registry.ResourceApi;
-import io.trireme.apiserver.registry.admission.DefaultTolerations;
 import io.trireme.apiserver.registry.connect.KubeletClient;
 import io.trireme.apiserver.server.ApiServer;
 import io.trireme.apiserver.server.ApiServerConfig;
@@ -445,7 +444,6 @@ public final class Server implements AutoCloseable {
                 .addKeyValue("address", address.orElse("none"))
                 .addKeyValue("advertise", advertise)
                 .log("address of this server in the kubernetes Service");
-        var failover = config.controllers().failover();
         return RegistryConfig.defaults()
                 .withServiceCidr(config.serviceCidr())
                 .withAdvertised(address, advertise.port())
@@ -455,9 +453,7 @@ public final class Server implements AutoCloseable {
                 .withAllowPrivileged(config.allowPrivileged())
                 .withAuthorization(AuthorizationFile.read(config.authorizationConfig()))
                 .withFeatures(config.features())
-                .withTolerations(
-                        new DefaultTolerations(
-                                failover.notReadySeconds(), failover.unreachableSeconds()))
+                .withAdmission(AdmissionWiring.read(config))
                 .withUpstream(
                         KubeletAccess.upstream(config),
                         KubeletAccess.kubelets(config, certificates))

@@ -119,6 +119,7 @@ final class SettingsWiring implements SettingsTarget, StatusSource, AutoCloseabl
             var _ = TokenSigning.of(next);
             var _ = BuiltInScheduler.of(next.scheduler());
             var _ = AuthorizationFile.read(next.authorizationConfig());
+            var _ = AdmissionWiring.read(next);
             var _ = KubeletAccess.upstream(next);
             var _ = next.etcd().map(etcd -> Server.etcdConfig(next, etcd));
             ApiServer.validateFiles(Server.apiServerConfig(next), next.tokens().issuer());

@@ -30,13 +30,14 @@ public final class AdmissionChain {
             ObjectReader reader,
             LiveReader live,
             ActiveNamespaces namespaces,
-            DefaultTolerations tolerations,
+            AdmissionConfig config,
             Clock clock,
             Authorizer authorizer,
             ResourceCatalog catalog,
             List<Reviewer> reviewers) {
         var limitRanger = new LimitRanger(reader);
         var serviceAccount = new PodServiceAccount(reader, live, clock);
+        var pullImages = new AlwaysPullImages(config.alwaysPullImages());
         var priority = new PodPriority(reader, live);
         var runtimeClass = new PodRuntimeClass(reader, live);
         return new AdmissionChain(
@@ -46,8 +47,9 @@ public final class AdmissionChain {
                         serviceAccount,
                         new NodeRestriction(reader, live, authorizer),
                         new NewNodeTaint(),
+                        pullImages,
                         priority,
-                        tolerations,
+                        config.tolerations(),
                         new DefaultStorageClass(reader),
                         new InUseProtection(),
                         runtimeClass,
@@ -59,7 +61,8 @@ public final class AdmissionChain {
                         new PolicyParamAccess(authorizer, catalog, live),
                         limitRanger::validate,
                         serviceAccount::validate,
-                        new PodSecurity(reader, live),
+                        pullImages::validate,
+                        new PodSecurity(config.podSecurity(), reader, live),
                         priority::validate,
                         new ClaimResize(reader),
                         runtimeClass::validate,

@@ -7,6 +7,7 @@ import io.trireme.api.GroupResource;
 import io.trireme.api.kinds.Fields;
 import io.trireme.api.kinds.pod.PodTemplates;
 import io.trireme.api.podsecurity.NamespaceStandards;
+import io.trireme.api.podsecurity.PodSecurityConfig;
 import io.trireme.api.podsecurity.PodStandard;
 import io.trireme.api.podsecurity.Violation;
 import io.trireme.api.text.GoText;
@@ -32,6 +33,7 @@ public final class PodSecurity implements Admission {
     private static final GroupResource NAMESPACES = new GroupResource("", "namespaces");
     private static final GroupResource PODS = new GroupResource("", "pods");
     private static final String ANNOTATIONS = "pod-security.kubernetes.io/";
+    private static final String EXEMPT = ANNOTATIONS + "exempt";
 
     /** Whoever writes these changes nothing of how a pod runs. */
     private static final Set<String> HARMLESS = Set.of("binding", "eviction", "status");
@@ -39,10 +41,12 @@ public final class PodSecurity implements Admission {
     /** Pods that are looked at when their namespace becomes stricter. */
     private static final int CHECKED_MAX = 3000;
 
+    private final PodSecurityConfig config;
     private final ObjectReader cached;
     private final LiveReader live;
 
-    public PodSecurity(ObjectReader cached, LiveReader live) {
+    public PodSecurity(PodSecurityConfig config, ObjectReader cached, LiveReader live) {
+        this.config = config;
         this.cached = cached;
         this.live = live;
     }
@@ -63,11 +67,14 @@ public final class PodSecurity implements Admission {
             return;
         }
         boolean isPod = request.about("", "pods");
-        boolean harmless =
-                isPod
-                        ? HARMLESS.contains(request.subresource()) || keepsImages(request)
-                        : !request.subresource().isEmpty();
-        if (!harmless) {
+        if (isPod ? HARMLESS.contains(request.subresource()) : !request.subresource().isEmpty()) {
+            return;
+        }
+        if (config.exemptions().namespaces().contains(request.namespace())) {
+            AuditAnnotations.add(EXEMPT, "namespace");
+        } else if (config.exemptions().usernames().contains(request.user().name())) {
+            AuditAnnotations.add(EXEMPT, "user");
+        } else if (!isPod || !keepsImages(request)) {
             var pod = Fields.at(request.object().orElseThrow(), path.get().toArray(String[]::new));
             judge(request, pod, isPod);
         }
@@ -91,8 +98,12 @@ public final class PodSecurity implements Admission {
         var standards =
                 cached.find(NAMESPACES, "", request.namespace())
                         .or(() -> live.read(NAMESPACES, "", request.namespace()))
-                        .map(NamespaceStandards::of)
+                        .map(one -> NamespaceStandards.of(one, config))
                         .orElseThrow(() -> Failures.notFound(NAMESPACES, request.namespace()));
+        if (config.exemptions().hasRuntimeClassOf(pod)) {
+            AuditAnnotations.add(EXEMPT, "runtimeClass");
+            return;
+        }
         if (AuditAnnotations.enabled()) {
             annotate(standards, pod, enforced);
         }
@@ -140,14 +151,19 @@ public final class PodSecurity implements Admission {
 
     private void judgeNamespace(AdmissionRequest request) {
         var namespace = request.object().orElseThrow();
-        var standards = NamespaceStandards.of(namespace);
-        var before = request.before().map(NamespaceStandards::of);
+        var standards = NamespaceStandards.of(namespace, config);
+        var before = request.before().map(one -> NamespaceStandards.of(one, config));
         boolean newlyWrong =
                 before.filter(one -> one.errors().equals(standards.errors())).isEmpty();
         if (!standards.errors().isEmpty() && newlyWrong) {
             throw Failures.invalid("", "Namespace", request.name(), standards.errors());
         }
-        if (before.filter(standards::enforcesMoreThan).isPresent()) {
+        if (before.isPresent() && !standards.enforcesMoreThan(before.get())) {
+            return;
+        }
+        if (config.exemptions().namespaces().contains(request.name())) {
+            config.findIgnoredLabelsWarning(namespace).ifPresent(request.warnings()::add);
+        } else if (before.isPresent()) {
             warnOfPods(request, standards.enforce());
         }
     }
@@ -165,6 +181,7 @@ public final class PodSecurity implements Admission {
         }
         Map<String, List<String>> podsByReasons =
                 cached.first(CHECKED_MAX, PODS, namespace).stream()
+                        .filter(pod -> !config.exemptions().hasRuntimeClassOf(pod))
                         .collect(
                                 Collectors.groupingBy(
                                         pod -> reasons(standard, pod),

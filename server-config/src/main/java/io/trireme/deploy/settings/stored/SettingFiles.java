@@ -4,6 +4,7 @@ import io.trireme.api.codec.YamlTrees;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.text.Sha256;
 import io.trireme.api.text.TextFiles;
+import io.trireme.deploy.config.AdmissionSettings;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ClusterSettings;
 import io.trireme.deploy.config.ConfigException;
@@ -53,6 +54,7 @@ public record SettingFiles(SortedMap<String, String> texts) {
                                 "audit-webhook-config-file" ->
                                 kubeconfig(key, file);
                         case "authorization-config" -> authorization(key, file, texts);
+                        case AdmissionSettings.FILE -> admission(key, file);
                         case "scheduler-config" -> scheduler(key, file);
                         default -> text(key, file);
                     });
@@ -152,6 +154,26 @@ public record SettingFiles(SortedMap<String, String> texts) {
             }
         }
         return texts.isEmpty() ? text : json(root);
+    }
+
+    /** Inlines the files of the plugins. An embedded configuration takes precedence over a path. */
+    private static String admission(String key, Path file) {
+        String text = text(key, file);
+        JsonNode root = tree(key, file, text);
+        JsonNode before = root.deepCopy();
+        for (JsonNode plugin : root.path("plugins")) {
+            String path = plugin.path("path").stringValueOpt().orElse("");
+            if (plugin instanceof ObjectNode fields
+                    && !path.isEmpty()
+                    && !plugin.hasNonNull("configuration")) {
+                Path own = file.resolveSibling(path);
+                if (!(tree(key, own, text(key, own)) instanceof ObjectNode configuration)) {
+                    throw new ConfigException("%s: %s holds no configuration".formatted(key, own));
+                }
+                fields.set("configuration", configuration).remove("path");
+            }
+        }
+        return root.equals(before) ? text : json(root);
     }
 
     private static String scheduler(String key, Path file) {
