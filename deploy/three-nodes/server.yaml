@@ -157,6 +157,9 @@ etcd-bind: 127.0.0.1:2379
 # node-cidr-mask-size-ipv4: 24
 # node-cidr-mask-size-ipv6: 64
 
+# How pods' packets travel between nodes: routes, vxlan or wireguard. Must be equal on all servers. Default routes.
+# pod-network: routes
+
 # Whether pods may have privileged containers. Network and storage plugins need it. Default true.
 # allow-privileged: true
 

@@ -260,6 +260,7 @@ final class Controllers {
                                     NodeIpamLoop.of(
                                             p.caches(),
                                             p.network().clusterCidrs().orElseThrow(),
+                                            p.network().podNetwork(),
                                             p.metrics())),
                     new Entry(TtlLoop.NAME, p -> TtlLoop.of(p.caches(), p.workers(), p.metrics())),
                     new Entry(

@@ -2,6 +2,7 @@ package io.trireme.controllers;
 
 import static java.util.Objects.requireNonNull;
 
+import io.trireme.api.names.PodNetworkMode;
 import io.trireme.controllers.loadbalancer.AddressPool;
 import io.trireme.controllers.nodeipam.ClusterCidrs;
 
@@ -14,11 +15,20 @@ import java.util.Optional;
  * @param clusterCidrs for the pods of each node
  */
 public record NetworkConfig(
-        Optional<AddressPool> loadBalancerPool, Optional<ClusterCidrs> clusterCidrs) {
+        Optional<AddressPool> loadBalancerPool,
+        Optional<ClusterCidrs> clusterCidrs,
+        PodNetworkMode podNetwork) {
     public static final NetworkConfig NONE = new NetworkConfig(Optional.empty(), Optional.empty());
 
     public NetworkConfig {
         requireNonNull(loadBalancerPool, "loadBalancerPool");
         requireNonNull(clusterCidrs, "clusterCidrs");
+        requireNonNull(podNetwork, "podNetwork");
+    }
+
+    /** With plain routes between nodes. */
+    public NetworkConfig(
+            Optional<AddressPool> loadBalancerPool, Optional<ClusterCidrs> clusterCidrs) {
+        this(loadBalancerPool, clusterCidrs, PodNetworkMode.ROUTES);
     }
 }

@@ -3,6 +3,7 @@ package io.trireme.controllers.nodeipam;
 import com.codahale.metrics.MetricRegistry;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.trireme.api.names.PodNetworkMode;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.client.ResourceClient;
@@ -46,46 +47,53 @@ public final class NodeIpamLoop {
     private static final SlowStart WRITES = new SlowStart(16);
 
     private final ClusterCaches caches;
-    private final ClusterCidrs cidrs;
+    private final PodNetworkPlan network;
     private final LeaderTerm term;
     private final ResourceClient<Node> nodes;
     private final SharedStock<Node> stock;
 
-    private NodeIpamLoop(ClusterCaches caches, ClusterCidrs cidrs, LeaderTerm term) {
+    private NodeIpamLoop(ClusterCaches caches, PodNetworkPlan network, LeaderTerm term) {
         this.caches = caches;
-        this.cidrs = cidrs;
+        this.network = network;
         this.term = term;
         this.nodes = term.client().resource(Node.class);
         this.stock = new SharedStock<>(nodes, caches.nodes());
     }
 
     /** The controller, watching from now on. */
-    public static ControlLoop of(ClusterCaches caches, ClusterCidrs cidrs, MetricRegistry metrics) {
+    public static ControlLoop of(
+            ClusterCaches caches, ClusterCidrs cidrs, PodNetworkMode mode, MetricRegistry metrics) {
+        var network = new PodNetworkPlan(mode, cidrs);
         WorkQueue<String> queue = QueueLoop.queue(NAME, metrics);
         caches.nodes()
                 .addHandler(
                         Handlers.of(
                                 node -> queue.add(node.getMetadata().getName()),
-                                (_, _) -> {},
-                                _ -> wakeWaiting(caches, queue)));
+                                (before, after) -> {
+                                    if (network.findPatch(after).isPresent()
+                                            || (network.awaitsRange(after)
+                                                    && !network.awaitsRange(before))) {
+                                        queue.add(after.getMetadata().getName());
+                                    }
+                                },
+                                _ ->
+                                        waiting(network, caches.nodes().list())
+                                                .forEach(node -> queue.add(node.name()))));
         return QueueLoop.of(
                 NAME,
                 COMPONENT,
                 1,
                 queue,
-                term -> new NodeIpamLoop(caches, cidrs, term)::reconcile);
+                term -> new NodeIpamLoop(caches, network, term)::reconcile);
     }
 
-    private static Stream<ObjectKey> waiting(List<Node> nodes) {
-        return nodes.stream().filter(node -> PodCidrPlan.of(node).isEmpty()).map(ObjectKey::of);
-    }
-
-    private static void wakeWaiting(ClusterCaches caches, WorkQueue<String> queue) {
-        waiting(caches.nodes().list()).forEach(node -> queue.add(node.name()));
+    private static Stream<ObjectKey> waiting(PodNetworkPlan network, List<Node> nodes) {
+        return nodes.stream().filter(network::awaitsRange).map(ObjectKey::of);
     }
 
     private Optional<Duration> reconcile(String name) throws InterruptedException {
         ObjectKey key = ObjectKey.clusterScoped(name);
+        publishMode(key);
         if (!isWaiting(key)) {
             return Optional.empty();
         }
@@ -97,9 +105,24 @@ public final class NodeIpamLoop {
             return Optional.empty();
         }
         List<Node> all = caches.nodes().list();
+        if (network.conflictsWithAny(all)) {
+            caches.nodes()
+                    .find(key)
+                    .ifPresent(
+                            node ->
+                                    term.events()
+                                            .warning(
+                                                    node,
+                                                    "PodNetworkConflict",
+                                                    "Other nodes use WireGuard, so this node gets no pod range until every server has pod-network: wireguard"));
+            return Optional.of(EXHAUSTED_WAIT);
+        }
         List<ObjectKey> batch =
-                Stream.concat(Stream.of(key), waiting(all)).distinct().limit(BATCH_MAX).toList();
-        List<List<String>> ranges = PodCidrPlan.plan(cidrs, all, batch.size());
+                Stream.concat(Stream.of(key), waiting(network, all))
+                        .distinct()
+                        .limit(BATCH_MAX)
+                        .toList();
+        List<List<String>> ranges = PodCidrPlan.plan(network.cidrs(), all, batch.size());
         if (ranges.isEmpty()) {
             tell(key, "CIDRNotAvailable");
             return Optional.of(EXHAUSTED_WAIT);
@@ -116,13 +139,27 @@ public final class NodeIpamLoop {
         return Optional.empty();
     }
 
+    private void publishMode(ObjectKey key) throws InterruptedException {
+        var patch = caches.nodes().find(key).flatMap(network::findPatch);
+        if (patch.isPresent()) {
+            Node node = nodes.patch(key, PatchType.MERGE, patch.get());
+            if (network.lacksKey(node)) {
+                term.events()
+                        .normal(
+                                node,
+                                "WaitingForWireGuard",
+                                "The node joins the pod network once its agent has published a WireGuard key; agents up to 0.3.0 cannot");
+            }
+        }
+    }
+
     private Node assign(ObjectKey node, List<String> ranges) throws InterruptedException {
         Map<String, Object> spec = Map.of("podCIDR", ranges.getFirst(), "podCIDRs", ranges);
         return stock.write(() -> nodes.patch(node, PatchType.MERGE, Map.of("spec", spec)));
     }
 
     private boolean isWaiting(ObjectKey key) {
-        return caches.nodes().find(key).filter(node -> PodCidrPlan.of(node).isEmpty()).isPresent();
+        return caches.nodes().find(key).filter(network::awaitsRange).isPresent();
     }
 
     private void tell(ObjectKey key, String status) {

@@ -148,6 +148,13 @@ final class OwnSettings {
         try {
             files.unseal(next, directory);
             Loaded loaded = source.load(next, directory);
+            var obstacle =
+                    config.network()
+                            .podNetwork()
+                            .findObstacleTo(loaded.config().network().podNetwork());
+            if (obstacle.isPresent()) {
+                throw new ConfigException(obstacle.get());
+            }
             target.validate(loaded.config(), next.keysDifferingFrom(committed()));
             var live = new ArrayList<String>();
             for (String key : changed) {

@@ -109,7 +109,7 @@ public final class ConfigKeys {
                 horizontal-pod-autoscaler-sync-period horizontal-pod-autoscaler-downscale-stabilization
                 horizontal-pod-autoscaler-tolerance horizontal-pod-autoscaler-cpu-initialization-period
                 horizontal-pod-autoscaler-initial-readiness-delay
-                disable-metrics-server disable-scheduler enable-admission-plugins
+                disable-metrics-server disable-scheduler enable-admission-plugins pod-network
                 """);
         return Collections.unmodifiableSortedMap(keys);
     }

@@ -1,8 +1,10 @@
 package io.trireme.deploy.config;
 
+import io.trireme.api.names.PodNetworkMode;
 import io.trireme.controllers.NetworkConfig;
 import io.trireme.controllers.loadbalancer.AddressPool;
 import io.trireme.controllers.nodeipam.ClusterCidrs;
+import io.trireme.controllers.nodeipam.NodeIpamLoop;
 
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +38,30 @@ final class NetworkSettings {
                                         CLUSTER_CIDR,
                                         () ->
                                                 ClusterCidrs.parse(
-                                                        ranges, maskV4, maskV6, serviceCidr))));
+                                                        ranges, maskV4, maskV6, serviceCidr))),
+                podNetwork(settings));
+    }
+
+    private static PodNetworkMode podNetwork(Settings settings) {
+        String text = settings.text("pod-network", PodNetworkMode.ROUTES.text());
+        return PodNetworkMode.find(text)
+                .orElseThrow(
+                        () ->
+                                new ConfigException(
+                                        "pod-network is \""
+                                                + text
+                                                + "\", but must be routes, vxlan or wireguard"));
+    }
+
+    /** Without the controller, nodes would silently use plain routes. */
+    static void requireController(NetworkConfig network, ControllerSettings controllers) {
+        if (network.podNetwork() != PodNetworkMode.ROUTES
+                && (network.clusterCidrs().isEmpty()
+                        || controllers.disabled().contains(NodeIpamLoop.NAME))) {
+            throw new ConfigException(
+                    "pod-network: %s needs cluster-cidr and the %s, which passes the setting to the nodes"
+                            .formatted(network.podNetwork().text(), NodeIpamLoop.NAME));
+        }
     }
 
     private static <T> T parsed(String key, Supplier<T> parser) {

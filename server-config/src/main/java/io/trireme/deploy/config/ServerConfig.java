@@ -418,6 +418,7 @@ public record ServerConfig(
                         CertificateNames.load(settings),
                         AdmissionSettings.load(settings));
         settings.refuseUnknown();
+        NetworkSettings.requireController(config.network(), config.controllers());
         return config;
     }
 
