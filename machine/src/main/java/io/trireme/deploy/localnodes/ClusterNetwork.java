@@ -51,7 +51,10 @@ record ClusterNetwork(Namespaces namespaces, AddressPlan addresses) {
         namespaces.sysctl(1, "ipv4/ip_forward");
     }
 
-    /** Connects a node to the bridge unless it is connected. */
+    /**
+     * Connects a node to the bridge unless it is connected. The device group lets the servers,
+     * which are no nodes, reach pods under WireGuard too.
+     */
     void connect(String name, Namespaces node) throws IOException, InterruptedException {
         // Named by pid: the link of the node's previous boot disappears only after a while.
         String link = "veth" + node.pid();
@@ -66,7 +69,7 @@ record ClusterNetwork(Namespaces namespaces, AddressPlan addresses) {
                 """
                 link set lo up
                 address replace %2$s/24 dev %1$s
-                link set %1$s up
+                link set %1$s group 116 up
                 route replace default via %3$s"""
                         .formatted(NODE_INTERFACE, address, GATEWAY));
         node.sysctl(1, "ipv4/conf/" + NODE_INTERFACE + "/proxy_arp");

@@ -153,7 +153,8 @@ public final class NodeMachine {
     public void removeNetwork() throws IOException, InterruptedException {
         Files.deleteIfExists(config.cniConfigDirectory().resolve(CniConfig.FILE_NAME));
         for (String line : run("nft", "list", "tables").lines().toList()) {
-            if (line.matches("table \\w+ trireme-(load-balancer|network|policy|proxy|dns)")) {
+            if (line.matches(
+                    "table \\w+ trireme-(load-balancer|network|policy|proxy|dns|wireguard)")) {
                 commands.run(List.of("nft", "-f", "-"), "delete " + line + "\n");
             }
         }
@@ -166,7 +167,7 @@ public final class NodeMachine {
             run("ip", "address", "flush", "dev", parked.device(), "to", parked.subnet().toString());
         }
         String links = run("ip", "-oneline", "link", "show");
-        for (String device : List.of("trireme0", "trireme-vxlan")) {
+        for (String device : List.of("trireme0", "trireme-vxlan", "trireme-wg")) {
             if (links.contains(": " + device + ":")) {
                 run("ip", "link", "delete", device);
             }

@@ -103,13 +103,13 @@ final class Devices {
                             .formatted(VXLAN, mac, VXLAN_ID, VXLAN_PORT, local.getHostAddress()));
         }
         bringUp(batch, VXLAN, usable, plan.mtu());
-        syncTunnelAddresses(batch, plan, usable);
+        syncTunnelAddresses(batch, VXLAN, plan, usable);
         batch.run(commands, changes);
         syncForwardingDatabase(plan);
         syncNeighbors(plan);
     }
 
-    private static void bringUp(Batch batch, String name, Optional<Link> link, int mtu) {
+    static void bringUp(Batch batch, String name, Optional<Link> link, int mtu) {
         if (link.filter(found -> found.up() && found.mtu() == mtu).isEmpty()) {
             batch.add("link set %s mtu %d up".formatted(name, mtu));
         }
@@ -119,7 +119,8 @@ final class Devices {
      * Masqueraded Service traffic takes the address of the outgoing device. With the pods' gateway
      * address, replies come back through the tunnel.
      */
-    private static void syncTunnelAddresses(Batch batch, NetworkPlan plan, Optional<Link> link) {
+    static void syncTunnelAddresses(
+            Batch batch, String name, NetworkPlan plan, Optional<Link> link) {
         List<IpPrefix> desired =
                 plan.self().podRanges().stream()
                         .map(range -> IpPrefix.of(range.firstHost()))
@@ -136,10 +137,10 @@ final class Devices {
                         "address add %s dev %s%s"
                                 .formatted(
                                         address,
-                                        VXLAN,
+                                        name,
                                         address.family() == IpFamily.IPV6 ? " nodad" : ""));
         batch.addEach(
-                actual, desired, address -> "address delete %s dev %s".formatted(address, VXLAN));
+                actual, desired, address -> "address delete %s dev %s".formatted(address, name));
     }
 
     private void syncForwardingDatabase(NetworkPlan plan) throws InterruptedException {

@@ -19,9 +19,9 @@ import java.util.stream.Stream;
 /**
  * The desired network configuration of this node.
  *
- * @param self this node; its first address is the one that VXLAN packets use
+ * @param self this node; its first address is the one that tunnels use
  * @param uplink the device that has this address
- * @param mtu of pods, the bridge and the VXLAN device
+ * @param mtu of pods, the bridge and the tunnel's device
  * @param podRanges of this node and of all nodes that it has routes to; they do not overlap
  * @param nodeAddresses of the same nodes
  * @param problems the nodes that get no route, each with the reason
@@ -34,12 +34,16 @@ record NetworkPlan(
         List<TunnelPeer> tunnelPeers,
         List<IpPrefix> podRanges,
         List<InetAddress> nodeAddresses,
+        Optional<WireGuardPlan> wireGuard,
         List<String> problems) {
     static final String BRIDGE = "trireme0";
     static final String VXLAN = "trireme-vxlan";
+    static final String WIREGUARD = "trireme-wg";
 
-    private static final int VXLAN_IPV4_BYTES = 50;
-    private static final int VXLAN_IPV6_BYTES = 70;
+    private static final int VXLAN_BYTES = 30;
+    private static final int WIREGUARD_BYTES = 40;
+    private static final int IPV4_BYTES = 20;
+    private static final int IPV6_BYTES = 40;
     private static final int MTU_MAX = 65_535;
 
     /**
@@ -68,6 +72,7 @@ record NetworkPlan(
         private final List<TunnelPeer> tunnelPeers = new ArrayList<>();
         private final NavigableSet<IpPrefix> podRanges = new TreeSet<>();
         private final NavigableSet<IpPrefix> nodeAddresses = new TreeSet<>();
+        private final Map<NodeNetwork, List<IpPrefix>> validRanges = new LinkedHashMap<>();
         private final List<String> problems = new ArrayList<>();
 
         Planner(NodeNetwork self, Links links) {
@@ -87,11 +92,16 @@ record NetworkPlan(
         }
 
         NetworkPlan plan() {
+            Optional<WireGuardPlan> wireGuard =
+                    self.encryption().required()
+                            ? Optional.of(WireGuardPlan.of(self, validRanges, problems::add))
+                            : Optional.empty();
+            wireGuard.ifPresent(this::addWireGuardRoutes);
+
             // A pod's MTU cannot change, so it leaves space for VXLAN before any node needs that.
             int overhead =
-                    IpFamily.of(primary.address()) == IpFamily.IPV4
-                            ? VXLAN_IPV4_BYTES
-                            : VXLAN_IPV6_BYTES;
+                    (IpFamily.of(primary.address()) == IpFamily.IPV4 ? IPV4_BYTES : IPV6_BYTES)
+                            + (wireGuard.isPresent() ? WIREGUARD_BYTES : VXLAN_BYTES);
             return new NetworkPlan(
                     self,
                     primary.link().name(),
@@ -100,21 +110,53 @@ record NetworkPlan(
                     List.copyOf(tunnelPeers),
                     List.copyOf(podRanges),
                     nodeAddresses.stream().map(IpPrefix::network).toList(),
+                    wireGuard,
                     List.copyOf(problems));
+        }
+
+        /** The device drops a packet for which it has no peer, so these need not wait for keys. */
+        private void addWireGuardRoutes(WireGuardPlan wireGuard) {
+            for (IpPrefix range : wireGuard.podRanges()) {
+                if (!self.podRanges().contains(range)) {
+                    add(
+                            new Route(
+                                    Route.MAIN_TABLE,
+                                    range,
+                                    Optional.empty(),
+                                    WIREGUARD,
+                                    source(range)));
+                }
+            }
+            for (InetAddress peer : wireGuard.peerAddresses()) {
+                add(
+                        new Route(
+                                Route.POD_TABLE,
+                                IpPrefix.of(peer),
+                                Optional.empty(),
+                                WIREGUARD,
+                                Optional.empty()));
+            }
         }
 
         void addPeer(NodeNetwork peer) {
             peer.addresses().forEach(address -> nodeAddresses.add(IpPrefix.of(address)));
+            var valid = new ArrayList<IpPrefix>();
             for (IpPrefix range : peer.podRanges()) {
                 findProblem(peer, range)
-                        .or(() -> addRoutes(peer, range))
+                        .or(
+                                () ->
+                                        self.encryption().required()
+                                                ? Optional.empty()
+                                                : addRoutes(peer, range))
                         .ifPresentOrElse(
                                 problem ->
                                         problems.add(
                                                 "node %s, pod range %s: %s"
                                                         .formatted(peer.name(), range, problem)),
-                                () -> podRanges.add(range));
+                                () -> valid.add(range));
             }
+            podRanges.addAll(valid);
+            validRanges.put(peer, valid);
         }
 
         /**

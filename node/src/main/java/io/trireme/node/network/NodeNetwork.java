@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeAddress;
 import io.fabric8.kubernetes.api.model.NodeSpec;
 import io.fabric8.kubernetes.api.model.NodeStatus;
+import io.trireme.api.names.PodNetworkMode;
 import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.IpPrefix;
 
@@ -26,8 +27,8 @@ public record NodeNetwork(
         String created,
         List<IpPrefix> podRanges,
         List<InetAddress> addresses,
-        boolean alwaysTunnel) {
-    private static final String TUNNEL_LABEL = "networking.trireme.io/tunnel";
+        boolean alwaysTunnel,
+        NodeEncryption encryption) {
     private static final String HOLLOW_LABEL = "trireme.io/hollow";
 
     public static NodeNetwork of(Node node) {
@@ -37,7 +38,9 @@ public record NodeNetwork(
                 requireNonNullElse(node.getMetadata().getCreationTimestamp(), ""),
                 podRanges(requireNonNullElse(node.getSpec(), new NodeSpec())),
                 labels.containsKey(HOLLOW_LABEL) ? List.of() : addresses(node.getStatus()),
-                "always".equals(labels.get(TUNNEL_LABEL)));
+                PodNetworkMode.TUNNEL_ALWAYS.equals(labels.get(PodNetworkMode.TUNNEL_LABEL)),
+                NodeEncryption.of(
+                        requireNonNullElse(node.getMetadata().getAnnotations(), Map.of())));
     }
 
     Optional<InetAddress> findAddress(IpFamily family) {

@@ -5,12 +5,15 @@ import static java.util.Objects.requireNonNullElse;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.networking.v1.ServiceCIDR;
+import io.trireme.api.names.PodNetworkMode;
 import io.trireme.client.ObjectKey;
+import io.trireme.client.PatchType;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.retry.Backoff;
 import io.trireme.client.retry.RestartingThread;
 import io.trireme.node.NodeContext;
+import io.trireme.node.linux.CommandException;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.IpPrefix;
@@ -27,6 +30,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -34,8 +38,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The pod network of this node. It changes nothing until it knows all Nodes and has a pod range. It
- * syncs when the addresses or ranges of a Node change, and to repair the kernel's state, on its
+ * The pod network of this node. It changes no route until it knows all Nodes and has a pod range.
+ * It syncs when the addresses or ranges of a Node change, and to repair the kernel's state, on its
  * events and periodically.
  */
 public final class PodNetwork implements AutoCloseable {
@@ -47,6 +51,7 @@ public final class PodNetwork implements AutoCloseable {
     private static final Duration SYNC_POLL_INTERVAL = Duration.ofMillis(200);
     private static final Duration FAILURE_TOLERANCE = Duration.ofSeconds(30);
     private static final int LOGGED_CHANGES_MAX = 10;
+    private static final List<String> NO_RANGE = List.of("this node has no spec.podCIDR yet");
 
     private final PodNetworkConfig config;
     private final NodeContext context;
@@ -55,6 +60,7 @@ public final class PodNetwork implements AutoCloseable {
     private final Informer<Node> nodes;
     private final Informer<ServiceCIDR> serviceCidrs;
     private final Masquerading masquerading;
+    private final ClearTextGuard guard;
     private final HostPortRepair hostPorts;
     private final Tasks tasks = new Tasks();
     private final Semaphore wakeUp = new Semaphore(0);
@@ -87,11 +93,16 @@ public final class PodNetwork implements AutoCloseable {
         this.nodes = context.informers().informer(Node.class);
         this.serviceCidrs = context.informers().informer(ServiceCIDR.class);
         this.masquerading = new Masquerading(new Nftables(commands));
+        this.guard = new ClearTextGuard(new Nftables(commands), config.wireGuardDirectory());
         this.hostPorts = new HostPortRepair(config.cniCacheDirectory(), commands);
     }
 
-    /** Starts to configure this process's network namespace, and returns at once. */
-    public static PodNetwork open(PodNetworkConfig config, NodeContext context) {
+    /**
+     * Starts to configure this process's network namespace. Call it before pods and the service
+     * proxy start, so that a node with WireGuard sends no clear text after a reboot.
+     */
+    public static PodNetwork open(PodNetworkConfig config, NodeContext context)
+            throws InterruptedException {
         return open(config, context, new Commands(), REPAIR_INTERVAL);
     }
 
@@ -99,8 +110,16 @@ public final class PodNetwork implements AutoCloseable {
             PodNetworkConfig config,
             NodeContext context,
             Commands commands,
-            Duration repairInterval) {
+            Duration repairInterval)
+            throws InterruptedException {
         var network = new PodNetwork(config, context, commands, repairInterval);
+        try {
+            network.guard.restore();
+        } catch (IOException | CommandException e) {
+            log.atError()
+                    .setCause(e)
+                    .log("cannot load the saved WireGuard rules; waiting for the Nodes");
+        }
         network.nodes.addHandler(network.wakeUpOnChangeOf(NodeNetwork::of));
         network.serviceCidrs.addHandler(network.wakeUpOnChangeOf(PodNetwork::ranges));
         network.thread.start();
@@ -112,6 +131,7 @@ public final class PodNetwork implements AutoCloseable {
     public void watch(KernelMonitor kernel) {
         kernel.onRoutingChange(wakeUp::release);
         Masquerading.watch(kernel, wakeUp::release);
+        guard.watch(kernel, wakeUp::release);
         Sysctls.watch(
                 kernel,
                 () -> {
@@ -178,8 +198,9 @@ public final class PodNetwork implements AutoCloseable {
         if (self.isEmpty()) {
             return List.of();
         }
-        if (self.get().podRanges().isEmpty()) {
-            report(List.of("this node has no spec.podCIDR yet"));
+        boolean hasRange = !self.get().podRanges().isEmpty();
+        if (!hasRange && !self.get().encryption().required()) {
+            report(NO_RANGE);
             // Another CNI network may need no range, so let NetworkUnavailable clear.
             health.succeeded();
             return List.of();
@@ -192,8 +213,43 @@ public final class PodNetwork implements AutoCloseable {
                         nodes.list().stream().map(NodeNetwork::of).toList(),
                         serviceRanges(),
                         links);
-        report(plan.problems());
-        return apply(plan, links, serviceRangesKnown);
+        report(hasRange ? plan.problems() : NO_RANGE);
+        return hasRange ? apply(plan, links, serviceRangesKnown) : requestRange(plan, links);
+    }
+
+    /** With WireGuard, a node gets its range once it has published a key. */
+    private List<Exception> requestRange(NetworkPlan plan, Links links)
+            throws InterruptedException {
+        var failures = new ArrayList<Exception>();
+        var device = new WireGuardDevice(commands, config.wireGuardDirectory(), _ -> {});
+        attempt(
+                () -> {
+                    guard.sync(plan.self(), plan.wireGuard().orElseThrow(), _ -> {});
+                    guard.save();
+                    device.sync(plan, links);
+                    publishKey(plan, device);
+                },
+                failures);
+        reportHealth(failures);
+        return failures;
+    }
+
+    /** A restore of the cluster can bring back an earlier key. */
+    private void publishKey(NetworkPlan plan, WireGuardDevice device) throws InterruptedException {
+        String key = device.publicKey();
+        if (!plan.self().encryption().publicKey().equals(Optional.of(key))) {
+            var _ =
+                    context.client()
+                            .resource(Node.class)
+                            .patch(
+                                    ObjectKey.clusterScoped(context.nodeName()),
+                                    PatchType.MERGE,
+                                    Map.of(
+                                            "metadata",
+                                            Map.of(
+                                                    "annotations",
+                                                    Map.of(PodNetworkMode.KEY_ANNOTATION, key))));
+        }
     }
 
     private List<Exception> apply(NetworkPlan plan, Links links, boolean serviceRangesKnown)
@@ -201,6 +257,12 @@ public final class PodNetwork implements AutoCloseable {
         var changes = new ArrayList<String>();
         var devices = new Devices(commands, changes::add);
         var failures = new ArrayList<Exception>();
+        var wireGuard = new WireGuardDevice(commands, config.wireGuardDirectory(), changes::add);
+        boolean encrypted = plan.wireGuard().isPresent();
+        if (encrypted) {
+            attempt(() -> guard.sync(plan.self(), plan.wireGuard().get(), changes::add), failures);
+            attempt(() -> wireGuard.sync(plan, links), failures);
+        }
         attempt(() -> masquerading.sync(plan, changes::add), failures);
         attempt(() -> new Sysctls(commands, changes::add).sync(plan), failures);
         attempt(
@@ -217,6 +279,13 @@ public final class PodNetwork implements AutoCloseable {
                                     .sync(plan, range.family(), serviceRangesKnown),
                     failures);
         }
+        if (encrypted) {
+            attempt(() -> wireGuard.syncPeers(plan.wireGuard().get()), failures);
+            attempt(guard::save, failures);
+        }
+        if (encrypted && usable) {
+            attempt(() -> publishKey(plan, wireGuard), failures);
+        }
         // The node turns Ready once this file exists, so it comes last.
         if (usable) {
             attempt(() -> CniConfig.write(config, plan), failures);
@@ -232,7 +301,10 @@ public final class PodNetwork implements AutoCloseable {
         return failures;
     }
 
-    /** The configured addresses come first, whatever the Node's status says. */
+    /**
+     * The configured addresses come first, whatever the Node's status says. A node that has used
+     * WireGuard keeps it, whatever the Node's annotations say.
+     */
     private Optional<NodeNetwork> findSelf() {
         return nodes.find(ObjectKey.clusterScoped(context.nodeName()))
                 .map(NodeNetwork::of)
@@ -247,7 +319,10 @@ public final class PodNetwork implements AutoCloseable {
                                                         node.addresses().stream())
                                                 .distinct()
                                                 .toList(),
-                                        node.alwaysTunnel()));
+                                        node.alwaysTunnel(),
+                                        guard.isSaved()
+                                                ? node.encryption().asRequired()
+                                                : node.encryption()));
     }
 
     private List<IpPrefix> serviceRanges() {

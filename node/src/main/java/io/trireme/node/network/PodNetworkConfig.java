@@ -23,4 +23,9 @@ public record PodNetworkConfig(
     public PodNetworkConfig(Path cniConfigDirectory, Path ipamDirectory) {
         this(cniConfigDirectory, ipamDirectory, Path.of("/var/lib/cni/results"));
     }
+
+    /** The directory of the private key and of the saved guard. */
+    Path wireGuardDirectory() {
+        return ipamDirectory.resolveSibling("wireguard");
+    }
 }

@@ -23,6 +23,8 @@ final class Routes {
     private static final int METRIC = 116;
 
     private static final int RULE_PRIORITY = 116;
+    private static final String MARKED =
+            "fwmark " + ClearTextGuard.MARK + "/" + ClearTextGuard.MARK;
 
     private final Commands commands;
     private final Consumer<String> changes;
@@ -56,11 +58,14 @@ final class Routes {
         batch.addEach(identities(actual), identities(desired), route -> "route delete " + route);
 
         boolean usesPodTable = desired.stream().anyMatch(route -> route.table() == Route.POD_TABLE);
-        List<IpPrefix> desiredRules =
-                plan.self().findPodRange(family).filter(_ -> usesPodTable).stream().toList();
-        List<IpPrefix> actualRules = readRuleSources(family);
-        batch.addEach(desiredRules, actualRules, source -> "rule add " + rule(source));
-        batch.addEach(actualRules, desiredRules, source -> "rule delete " + rule(source));
+        var desiredRules = new ArrayList<String>();
+        if (usesPodTable) {
+            plan.self().findPodRange(family).ifPresent(pods -> desiredRules.add("from " + pods));
+            plan.wireGuard().ifPresent(_ -> desiredRules.add(MARKED));
+        }
+        List<String> actualRules = readRuleSelectors(family);
+        batch.addEach(desiredRules, actualRules, selector -> "rule add " + rule(selector));
+        batch.addEach(actualRules, desiredRules, selector -> "rule delete " + rule(selector));
         batch.run(commands, changes);
     }
 
@@ -92,9 +97,9 @@ final class Routes {
                 + route.source().map(source -> " src " + source.getHostAddress()).orElse("");
     }
 
-    private static String rule(IpPrefix source) {
-        return "priority %d from %s table %d protocol %d"
-                .formatted(RULE_PRIORITY, source, Route.POD_TABLE, PROTOCOL);
+    private static String rule(String selector) {
+        return "priority %d %s table %d protocol %d"
+                .formatted(RULE_PRIORITY, selector, Route.POD_TABLE, PROTOCOL);
     }
 
     private List<Route> readRoutes(IpFamily family) throws InterruptedException {
@@ -119,16 +124,19 @@ final class Routes {
         return routes;
     }
 
-    private List<IpPrefix> readRuleSources(IpFamily family) throws InterruptedException {
+    private List<String> readRuleSelectors(IpFamily family) throws InterruptedException {
         return Links.queryIp(commands, "-%d -details rule show".formatted(family.version()))
                 .stream()
                 .filter(json -> json.path("protocol").asInt(0) == PROTOCOL)
                 .map(
                         json ->
-                                IpPrefix.parse(
-                                        json.path("src").asString("")
-                                                + "/"
-                                                + json.path("srclen").asString("")))
+                                json.has("fwmark")
+                                        ? Optional.of(MARKED)
+                                        : IpPrefix.parse(
+                                                        json.path("src").asString("")
+                                                                + "/"
+                                                                + json.path("srclen").asString(""))
+                                                .map(source -> "from " + source))
                 .flatMap(Optional::stream)
                 .toList();
     }

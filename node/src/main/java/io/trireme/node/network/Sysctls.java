@@ -47,6 +47,14 @@ public final class Sysctls {
         }
     }
 
+    /** Makes reverse path filtering loose on one device, whatever the machine's setting is. */
+    void allowAsymmetricRoutes(String device) throws InterruptedException {
+        String name = "ipv4/conf/" + device + "/rp_filter";
+        if (!read(name).equals("2")) {
+            write(name, "2");
+        }
+    }
+
     /** Forwarding is not watched here, because its changes are routing events. */
     static void watch(KernelMonitor kernel, Runnable listener) {
         BRIDGE_FILTERS.forEach(name -> kernel.onSysctlOff(Path.of(NET, name), listener));

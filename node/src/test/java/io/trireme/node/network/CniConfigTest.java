@@ -18,6 +18,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 final class CniConfigTest {
     @TempDir Path directory;
@@ -33,11 +35,20 @@ final class CniConfigTest {
                         "",
                         List.of(IpPrefix.parse("10.244.1.0/24").orElseThrow()),
                         List.of(),
-                        false);
+                        false,
+                        NodeEncryption.of(Map.of()));
         CniConfig.write(
                 new PodNetworkConfig(directory, directory),
                 new NetworkPlan(
-                        self, "eth0", mtu, List.of(), List.of(), List.of(), List.of(), List.of()));
+                        self,
+                        "eth0",
+                        mtu,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        Optional.empty(),
+                        List.of()));
         return ObjectCodec.read(Files.readAllBytes(file()), JsonNode.class);
     }
 

@@ -202,7 +202,7 @@ public final class TestCluster implements AutoCloseable {
         router.namespace().ip("route add " + address + " via " + node.ipv4());
     }
 
-    void restartNetwork(int number, Duration repairInterval) {
+    void restartNetwork(int number, Duration repairInterval) throws InterruptedException {
         networks.get(number - 1).close();
         networks.set(number - 1, openNetwork(node(number), repairInterval));
     }
@@ -229,7 +229,8 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    private PodNetwork openNetwork(TestHost node, Duration repairInterval) {
+    private PodNetwork openNetwork(TestHost node, Duration repairInterval)
+            throws InterruptedException {
         var config =
                 new PodNetworkConfig(
                         cniConfig(node).getParent(),

@@ -104,7 +104,7 @@ final class Diagnosis {
             case POD_TO_POD ->
                     new Advice(
                             "a firewall on the node drops forwarded packets",
-                            "accept forwarded packets from and to trireme0 and trireme-vxlan; `nft list ruleset` and `iptables -S FORWARD` show the rules");
+                            "accept forwarded packets from and to trireme0, trireme-vxlan and trireme-wg; `nft list ruleset` and `iptables -S FORWARD` show the rules");
             case SERVICE ->
                     new Advice(
                             "the service proxy has not written its rules, or bridged packets bypass them",

@@ -36,10 +36,12 @@ public final class NodeRestriction implements Admission {
     private static final List<String> EXPANSION_FIELDS =
             List.of("capacity", "conditions", "allocatedResources", "allocatedResourceStatuses");
 
+    private final NodeNetworkRules network;
     private final NodePodRules pods;
     private final NodeTokenRules tokens;
 
     public NodeRestriction(ObjectReader cached, LiveReader live, Authorizer authorizer) {
+        this.network = new NodeNetworkRules(cached);
         this.pods = new NodePodRules(live);
         this.tokens = new NodeTokenRules(cached, live, authorizer);
     }
@@ -74,7 +76,7 @@ public final class NodeRestriction implements Admission {
         return switch (request.resource().group() + "/" + request.resource().resource()) {
             case "/pods" -> pods.check(node, request);
             case "/serviceaccounts" -> tokens.check(node, request);
-            case "/nodes" -> node(node, request);
+            case "/nodes" -> node(node, request).or(() -> network.check(node, request));
             case "/persistentvolumeclaims" -> claim(node, request);
             case "coordination.k8s.io/leases" ->
                     request.namespace().equals("kube-node-lease")
