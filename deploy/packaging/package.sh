@@ -48,6 +48,7 @@ lay_out() {
   install -m 644 "$root"/deploy/three-nodes/*.{service,timer,path} "$tree/share/systemd/"
   install -m 644 "$root"/deploy/{three-nodes,examples}/*.yaml "$root"/deploy/three-nodes/*.json "$tree/share/examples/"
   install -m 755 "$root/deploy/examples/outside-client.sh" "$tree/share/examples/"
+  cp -r "$root"/deploy/unattended/{cloud-init,ansible} "$tree/share/"
 }
 
 add_manual() {
@@ -80,7 +81,7 @@ lay_out_system() {
   mkdir -p "$system"/{opt,usr/bin,usr/share/man/man1}
   cp -al "$work/$name" "$system/opt/trireme"
   ln -s /opt/trireme/bin/trireme "$system/usr/bin/trireme"
-  install -D -m 644 -t "$system/$2" "$share"/systemd/trireme-{{server,agent,operation}.service,operation.path}
+  install -D -m 644 -t "$system/$2" "$share"/systemd/trireme-{{server,agent,operation,setup@}.service,operation.path}
   install -D -m 644 "$share/completion/trireme.bash" "$system/usr/share/bash-completion/completions/trireme"
   install -D -m 644 "$share/completion/_trireme" "$system/usr/share/zsh/$3/_trireme"
   install -D -m 644 "$root/LICENSE" "$system/usr/share/doc/trireme/copyright"

@@ -25,6 +25,7 @@ import io.trireme.deploy.command.LeaveCommand;
 import io.trireme.deploy.command.LogsCommand;
 import io.trireme.deploy.command.OperationCommand;
 import io.trireme.deploy.command.PkiCommand;
+import io.trireme.deploy.command.PrepareCommand;
 import io.trireme.deploy.command.RecoverCommand;
 import io.trireme.deploy.command.RelayCommand;
 import io.trireme.deploy.command.RestartCommand;
@@ -64,6 +65,7 @@ import java.util.Set;
         subcommands = {
             InitCommand.class,
             JoinCommand.class,
+            PrepareCommand.class,
             LeaveCommand.class,
             RecoverCommand.class,
             KubeconfigCommand.class,

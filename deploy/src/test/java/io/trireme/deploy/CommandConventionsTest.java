@@ -55,7 +55,7 @@ final class CommandConventionsTest {
             names(
                     """
                     up, down, logs, image import, init, join, leave, set-address, import, recover,
-                    pki, store recover, backup restore, chaos run, chaos life, chaos list""");
+                    pki, prepare, store recover, backup restore, chaos run, chaos life, chaos list""");
 
     private static final Set<String> IRREVERSIBLE =
             names(

@@ -92,8 +92,8 @@ final class Procedure {
                     joins.stream()
                             .filter(
                                     line ->
-                                            line.contains("--agent-only")
-                                                    == command.contains("--agent-only"))
+                                            line.contains("--worker")
+                                                    == command.contains("--worker"))
                             .filter(line -> !line.contains(" --name ") || line.contains(machine))
                             .findFirst()
                             .orElseThrow(

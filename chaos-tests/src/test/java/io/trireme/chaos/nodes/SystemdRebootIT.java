@@ -70,7 +70,7 @@ final class SystemdRebootIT {
                         .filter(
                                 line ->
                                         line.startsWith("trireme join ")
-                                                && line.contains("--agent-only"))
+                                                && line.contains("--worker"))
                         .findFirst()
                         .orElseThrow();
         succeed(WORKER, join + OPTIONS);

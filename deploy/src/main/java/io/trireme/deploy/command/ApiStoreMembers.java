@@ -2,7 +2,6 @@ package io.trireme.deploy.command;
 
 import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.admin.ClientErrorException;
-import io.trireme.deploy.admin.JsonStream;
 import io.trireme.deploy.members.MemberRequest;
 import io.trireme.deploy.members.MemberRoutes;
 import io.trireme.deploy.members.StoreMember;
@@ -31,8 +30,8 @@ record ApiStoreMembers(AdminClient client) implements StoreMembers {
     @Override
     public List<StoreMember> apply(MemberRequest change) throws IOException, InterruptedException {
         MemberRoutes.Listing after;
-        try (var response = client.open(AdminClient.jsonPost(MemberRoutes.MEMBERS, change))) {
-            after = JsonStream.next(response, MemberRoutes.Listing.class);
+        try {
+            after = change.send(client);
         } catch (IOException e) {
             throw e instanceof ClientErrorException ? e : StoreMembers.outcomeUnknown(e);
         }

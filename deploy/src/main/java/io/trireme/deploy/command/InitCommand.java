@@ -2,11 +2,15 @@ package io.trireme.deploy.command;
 
 import io.trireme.deploy.check.CheckReport;
 import io.trireme.deploy.config.ArchiveUrl;
+import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.install.HaPreset;
 import io.trireme.deploy.install.Init;
+import io.trireme.deploy.install.Machine;
 import io.trireme.deploy.install.MachineFiles;
 import io.trireme.deploy.install.MachineSpec;
+import io.trireme.deploy.install.PreparedSecrets;
 import io.trireme.deploy.install.Restore;
+import io.trireme.deploy.install.Unattended;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,7 +32,8 @@ import java.util.concurrent.Callable;
         name = "init",
         description = {
             "Creates a cluster with this machine as its first server and node, and prints the `trireme join` commands for the others.",
-            "Needs root and containerd. It can be run again, and leaves nothing behind if it fails, except a restored cluster that is already serving."
+            "With --secrets-file, run it on every server: the first creates the cluster if all are empty, and otherwise each joins.",
+            "Needs root and containerd. It can be run again, and leaves nothing behind if it fails, except a restored or prepared cluster that is already serving."
         },
         sortOptions = false,
         abbreviateSynopsis = true,
@@ -45,13 +50,14 @@ public final class InitCommand implements Callable<Integer> {
     @Option(names = "--dry-run", description = "print what would be done, and exit")
     private boolean dryRun;
 
+    @Mixin private OptionsFile file;
     @Mixin private MachineOptions options;
 
     @Option(
             names = "--ttl",
             paramLabel = "DURATION",
             description =
-                    "the printed tokens' lifetime; 0 for no expiry (default: ${DEFAULT-VALUE})")
+                    "the tokens' lifetime; 0 for no expiry (default: ${DEFAULT-VALUE}, or 0 with --secrets-file)")
     private String ttl = "24h";
 
     @Option(
@@ -82,10 +88,18 @@ public final class InitCommand implements Callable<Integer> {
             String joinWorker,
             Optional<CheckReport> check) {}
 
+    private record UnattendedReport(
+            boolean dryRun,
+            String name,
+            String address,
+            boolean founder,
+            Optional<CheckReport> check) {}
+
     private record DryRunReport(boolean dryRun, String name, String address, String serverConfig) {}
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        file.apply();
         Optional<Duration> lifetime = Lifetime.parse(spec, ttl);
         if ((from == null) != recoveryKeys.isEmpty()) {
             throw new ParameterException(
@@ -101,6 +115,15 @@ public final class InitCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "to preview an import, run `trireme import --dry-run`");
         }
+        Optional<PreparedSecrets> secrets = options.readSecrets();
+        if (secrets.isEmpty() && !options.servers().isEmpty()) {
+            throw new ConfigException(
+                    "--server-addresses needs --secrets-file; see `trireme prepare`");
+        }
+        if (secrets.isPresent() && (from != null || imported.isGiven())) {
+            throw new ConfigException(
+                    "--restore and --import keep the old cluster's secrets, so leave out --secrets-file");
+        }
         addons.read();
         if (from == null) {
             if (source.hasPoint()) {
@@ -109,6 +132,13 @@ public final class InitCommand implements Callable<Integer> {
             }
             if (source.isDrill()) {
                 throw new ParameterException(spec.commandLine(), "--drill needs --restore");
+            }
+            if (secrets.isPresent()) {
+                boolean expires = spec.commandLine().getParseResult().hasMatchedOption("--ttl");
+                return run.run(
+                        machine ->
+                                initUnattended(
+                                        machine, secrets.get(), lifetime.filter(_ -> expires)));
             }
             return init(Optional.empty(), lifetime);
         }
@@ -177,6 +207,24 @@ public final class InitCommand implements Callable<Integer> {
                             join.worker(),
                             run.checkFirstNode(machine));
                 });
+    }
+
+    /** It prints no token, because its output goes to logs. */
+    private UnattendedReport initUnattended(
+            Machine machine, PreparedSecrets secrets, Optional<Duration> lifetime)
+            throws IOException, InterruptedException {
+        MachineSpec own = machineSpec();
+        var unattended = new Unattended(machine, own, options.servers());
+        if (dryRun) {
+            run.result(unattended.plan(secrets, true) + "\nNothing was changed (--dry-run).");
+            return new UnattendedReport(true, own.name(), own.address(), false, Optional.empty());
+        }
+        boolean founder = unattended.init(secrets, lifetime);
+        if (founder) {
+            addons.submit(MachineFiles.SYSTEM.serverConfig(), run::result);
+        }
+        return new UnattendedReport(
+                false, own.name(), own.address(), founder, run.checkFirstNode(machine));
     }
 
     private MachineSpec machineSpec() throws IOException {

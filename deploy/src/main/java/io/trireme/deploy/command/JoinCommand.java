@@ -7,13 +7,19 @@ import io.trireme.deploy.check.CheckReport;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.install.Join;
+import io.trireme.deploy.install.Machine;
 import io.trireme.deploy.install.MachineSpec;
+import io.trireme.deploy.install.PreparedSecrets;
+import io.trireme.deploy.install.Unattended;
 import io.trireme.deploy.join.JoinToken;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,7 +40,10 @@ import java.util.concurrent.Callable;
         abbreviateSynopsis = true,
         mixinStandardHelpOptions = true)
 public final class JoinCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+
     @Parameters(
+            arity = "0..1",
             paramLabel = "ADDRESS",
             description = "a server of the cluster, HOST[:PORT]; the default port is 6443")
     private String address;
@@ -52,7 +61,6 @@ public final class JoinCommand implements Callable<Integer> {
             description = "a file with the token, in place of --token")
     private Path tokenFile;
 
-    // Printed join commands use the second name, which every release accepts.
     @Option(
             names = {"--worker", "--agent-only"},
             description = "join as a worker: a node that is not a server")
@@ -61,6 +69,7 @@ public final class JoinCommand implements Callable<Integer> {
     @Option(names = "--dry-run", description = "print the plan, and change nothing")
     private boolean dryRun;
 
+    @Mixin private OptionsFile file;
     @Mixin private MachineOptions options;
     @Mixin private MachineRun run;
 
@@ -74,28 +83,66 @@ public final class JoinCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        HostPort server = parseAddress(address);
+        file.apply();
+        if ((address == null) == options.servers().isEmpty()) {
+            throw new ParameterException(
+                    spec.commandLine(), "pass either a server's ADDRESS or --server-addresses");
+        }
+        Optional<HostPort> server = Optional.ofNullable(address).map(JoinCommand::parseAddress);
+        Optional<PreparedSecrets> secrets = options.readSecrets();
+        if (secrets.isPresent()) {
+            if (agentOnly || token != null || tokenFile != null) {
+                throw new ConfigException(
+                        "--secrets-file is for a server, in place of a token; give a worker only worker.token, as --token-file");
+            }
+            return run.run(machine -> join(machine, secrets.get()));
+        }
         if ((token == null) == (tokenFile == null)) {
             throw new ConfigException("pass either --token or --token-file");
         }
         var parsed = JoinToken.parse(token == null ? readToken(tokenFile) : token);
-        return run.run(
-                machine -> {
-                    MachineSpec own = options.spec(!agentOnly);
-                    var join = new Join(machine, own, server, parsed, options.hasAddress());
-                    if (dryRun) {
-                        run.result(join.plan() + "\nNothing was changed (--dry-run).");
-                    } else {
-                        join.run();
-                    }
-                    return new Report(
-                            dryRun,
-                            own.name(),
-                            own.address(),
-                            own.server(),
-                            own.agent(),
-                            dryRun ? Optional.empty() : run.checkNode(machine));
-                });
+        return run.run(machine -> join(machine, server, parsed));
+    }
+
+    private Report join(Machine machine, Optional<HostPort> server, JoinToken parsed)
+            throws IOException, InterruptedException {
+        MachineSpec own = options.spec(!agentOnly);
+        HostPort through =
+                server.isPresent()
+                        ? server.get()
+                        : new Unattended(machine, own, options.servers()).awaitServer(parsed);
+        var join = new Join(machine, own, through, parsed, options.hasAddress());
+        if (dryRun) {
+            run.result(join.plan());
+        } else {
+            join.run();
+        }
+        return finish(machine, own);
+    }
+
+    private Report join(Machine machine, PreparedSecrets secrets)
+            throws IOException, InterruptedException {
+        MachineSpec own = options.spec(true);
+        var unattended = new Unattended(machine, own, options.servers());
+        if (dryRun) {
+            run.result(unattended.plan(secrets, false));
+        } else {
+            unattended.join(secrets);
+        }
+        return finish(machine, own);
+    }
+
+    private Report finish(Machine machine, MachineSpec own) throws InterruptedException {
+        if (dryRun) {
+            run.result("Nothing was changed (--dry-run).");
+        }
+        return new Report(
+                dryRun,
+                own.name(),
+                own.address(),
+                own.server(),
+                own.agent(),
+                dryRun ? Optional.empty() : run.checkNode(machine));
     }
 
     static String readToken(Path file) throws IOException {

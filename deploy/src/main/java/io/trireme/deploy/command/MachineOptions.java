@@ -1,14 +1,18 @@
 package io.trireme.deploy.command;
 
+import io.trireme.api.names.IpAddress;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.PathKeys;
 import io.trireme.deploy.config.VirtualIpSettings;
 import io.trireme.deploy.install.MachineAddress;
 import io.trireme.deploy.install.MachineSpec;
+import io.trireme.deploy.install.PreparedSecrets;
 
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +62,48 @@ final class MachineOptions {
     @Option(names = "--no-agent", description = "run a server that is not a node")
     private boolean noAgent;
 
+    @Option(
+            names = "--server-addresses",
+            split = ",",
+            paramLabel = "ADDRESS",
+            description =
+                    "all servers, in the same order on each; the command waits for them, and a server's --address defaults to its entry")
+    private List<String> serverAddresses = List.of();
+
+    @Option(
+            names = "--secrets-file",
+            paramLabel = "FILE",
+            description = "server.secrets from `trireme prepare`; needs --server-addresses")
+    private Path secretsFile;
+
+    List<HostPort> servers() {
+        List<HostPort> servers =
+                serverAddresses.stream()
+                        .map(JoinCommand::parseAddress)
+                        .map(
+                                one ->
+                                        new HostPort(
+                                                IpAddress.findStrict(one.host())
+                                                        .map(IpAddress::canonical)
+                                                        .orElse(one.host()),
+                                                one.port()))
+                        .toList();
+        if (servers.stream().distinct().count() < servers.size()) {
+            throw new ConfigException("--server-addresses lists a server twice: " + servers);
+        }
+        return servers;
+    }
+
+    Optional<PreparedSecrets> readSecrets() throws IOException {
+        if (secretsFile == null) {
+            return Optional.empty();
+        }
+        if (servers().isEmpty()) {
+            throw new ConfigException("--secrets-file needs --server-addresses");
+        }
+        return Optional.of(PreparedSecrets.read(secretsFile));
+    }
+
     boolean hasAddress() {
         return address != null;
     }
@@ -74,9 +120,13 @@ final class MachineOptions {
         if (noAgent && !agentArguments.isEmpty()) {
             throw new ConfigException("pass --no-agent or --agent-arg, not both");
         }
+        Optional<String> chosen =
+                address == null && secretsFile != null
+                        ? MachineAddress.findOwn(servers().stream().map(HostPort::host).toList())
+                        : Optional.ofNullable(address);
         return new MachineSpec(
                 name == null ? AgentOptions.hostName() : name,
-                MachineAddress.choose(Optional.ofNullable(address)),
+                MachineAddress.choose(chosen),
                 server,
                 !noAgent,
                 names,

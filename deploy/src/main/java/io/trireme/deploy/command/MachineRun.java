@@ -59,7 +59,9 @@ final class MachineRun implements Machine.Output {
         return new MachineCheck(machine, check()).afterInstall();
     }
 
-    /** Any other Node is from a backup, and may show Ready although its machine is lost. */
+    /**
+     * Any other Node may still be joining, or be from a backup and show Ready although it is lost.
+     */
     Optional<CheckReport> checkFirstNode(Machine machine) throws InterruptedException {
         return new MachineCheck(machine, check().withoutPeer()).afterInstall();
     }

@@ -8,6 +8,7 @@ import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.ClusterTokens;
 import io.trireme.deploy.join.JoinObjects;
 import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.node.agent.BootstrapToken;
 import io.trireme.node.agent.CaHash;
 
 import java.io.IOException;
@@ -27,6 +28,8 @@ public final class Init {
 
     /** Whether this run has seen its server ready. */
     private boolean served;
+
+    private Optional<PreparedSecrets> prepared = Optional.empty();
 
     public Init(Machine machine, MachineSpec spec, Optional<Restore> restore) {
         this.restore = restore;
@@ -53,6 +56,16 @@ public final class Init {
         ServerSettings settings = check();
         Path existing = machine.files().serverConfig();
         return Files.exists(existing) ? Files.readString(existing) : settings.text();
+    }
+
+    /** Like {@link #run}, but with prepared secrets. It creates no further tokens. */
+    void found(PreparedSecrets secrets, Optional<Duration> tokenLifetime)
+            throws IOException, InterruptedException {
+        prepared = Optional.of(secrets);
+        ServerSettings settings = check();
+        var _ =
+                machine.install(
+                        record(), () -> install(settings, tokenLifetime), this::requireNoNewWrites);
     }
 
     private InstallRecord record() {
@@ -84,18 +97,23 @@ public final class Init {
             InstallRecord record, ServerSettings settings, Optional<Duration> tokenLifetime)
             throws IOException, InterruptedException {
         return machine.install(
-                record, () -> install(settings, tokenLifetime), this::requireNoNewWrites);
+                record,
+                () -> joinCommands(install(settings, tokenLifetime), tokenLifetime),
+                this::requireNoNewWrites);
     }
 
-    /** The old cluster's nodes and clients have valid credentials, and may return at once. */
+    /** With restored or prepared secrets, others have valid credentials and may come at once. */
     private void requireNoNewWrites() throws IOException {
+        if (served && prepared.isPresent()) {
+            throw new IOException("the cluster is serving, and other machines may have joined it");
+        }
         if (served && restore.isPresent()) {
             throw new IOException(
                     "the restored cluster is serving, and may have writes that no backup has");
         }
     }
 
-    private JoinCommands install(ServerSettings settings, Optional<Duration> tokenLifetime)
+    private ServerConfig install(ServerSettings settings, Optional<Duration> tokenLifetime)
             throws IOException, InterruptedException {
         if (machine.findServer().isEmpty()) {
             createSecrets(settings);
@@ -114,19 +132,37 @@ public final class Init {
         try (var admin = Machine.adminOf(server)) {
             waiter.until("the server to be ready", admin::requireReady);
             served = true;
-            machine.awaitServer(server, admin);
             waiter.until(
                     "the join roles",
                     () ->
                             JoinObjects.ensure(
                                     admin.api(), server.apiForClients(), server.clientCa()));
-            var tokens = new ClusterTokens(admin.api(), server.pkiDir());
-            Optional<Instant> expiration = tokenLifetime.map(machine.now()::plus);
+            Optional<BootstrapToken> workerToken = prepared.flatMap(PreparedSecrets::workerToken);
+            // The kubeconfig is written next, so a repeated command revives no revoked token.
+            if (workerToken.isPresent() && Files.notExists(machine.files().adminKubeconfig())) {
+                var tokens = new ClusterTokens(admin.api(), server.pkiDir());
+                waiter.until(
+                        "the workers' token",
+                        () ->
+                                tokens.ensure(
+                                        workerToken.get(), tokenLifetime.map(machine.now()::plus)));
+            }
+            machine.awaitServer(server, admin);
             if (spec.agent()) {
                 machine.startServersNode(
                         agent(server, ClusterTokens.caHash(server.clientCa())).orElseThrow(),
                         spec.name());
             }
+        }
+        return server;
+    }
+
+    private JoinCommands joinCommands(ServerConfig server, Optional<Duration> tokenLifetime)
+            throws IOException, InterruptedException {
+        Waiter waiter = machine.waiter();
+        try (var admin = Machine.adminOf(server)) {
+            var tokens = new ClusterTokens(admin.api(), server.pkiDir());
+            Optional<Instant> expiration = tokenLifetime.map(machine.now()::plus);
             return new JoinCommands(
                     waiter.get("a token", () -> tokens.create(true, expiration))
                             .command(server.apiAdvertise()),
@@ -161,6 +197,9 @@ public final class Init {
             restore.get().apply(settings.validate());
             restore.get().describe(files.pki()).forEach(machine::report);
         } else {
+            if (prepared.isPresent()) {
+                prepared.get().files().write(files.pki());
+            }
             ClusterPki.openOrCreate(files.pki(), machine.now()).issueServer(spec.name(), List.of());
         }
     }

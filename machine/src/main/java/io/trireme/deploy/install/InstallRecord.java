@@ -77,6 +77,10 @@ record InstallRecord(String command, String options, String caHash) {
                 : this;
     }
 
+    static boolean isFromInit(MachineFiles files) throws IOException {
+        return files.isInstalled() && read(files.installRecord()).command.equals("init");
+    }
+
     private static InstallRecord read(Path file) throws IOException {
         try {
             return JSON.readValue(Files.readAllBytes(file), InstallRecord.class);

@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
 import java.net.StandardProtocolFamily;
+import java.util.List;
 import java.util.Optional;
 
 /** The address at which other machines reach this one. */
@@ -58,6 +59,17 @@ public final class MachineAddress {
                             + " is not an address of this machine; for a public or a load balancer's address, use --tls-san");
         }
         return address;
+    }
+
+    /** The first of these hosts that is an IP address of this machine. */
+    public static Optional<String> findOwn(List<String> hosts) throws IOException {
+        for (String host : hosts) {
+            if (IpAddress.findStrict(host).isPresent()
+                    && NetworkInterface.getByInetAddress(InetAddress.ofLiteral(host)) != null) {
+                return Optional.of(host);
+            }
+        }
+        return Optional.empty();
     }
 
     /** The subnet of one of this machine's addresses. */

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /** The keys of a new server's {@code server.yaml}, in the order in which they are written. */
 final class ServerSettings {
     private static final int API_PORT = 6443;
-    private static final int RAFT_PORT = 2380;
+    static final int RAFT_PORT = 2380;
 
     /** The units and {@code leave} rely on these. */
     private static final Set<String> FIXED_KEYS =

@@ -36,6 +36,10 @@ final class Waiter {
         void run() throws IOException, InterruptedException;
     }
 
+    Duration limit() {
+        return wait.limit();
+    }
+
     /** Gives the later waits the whole time limit. */
     void resetDeadline() {
         wait = Wait.upTo(wait.limit());

@@ -389,6 +389,26 @@ final class MachineCleanupTest {
         assertEquals(Set.of(Service.SERVER), running);
     }
 
+    @Test
+    void serverThatIsNotInItsOwnListIsRejected() throws Exception {
+        var secrets = PreparedSecrets.generate(machine.now());
+        var unlisted =
+                new Unattended(machine, spec(Map.of()), List.of(new HostPort("127.0.0.1", 1)));
+        assertFails(
+                ConfigException.class,
+                "including this machine's 192.0.2.11",
+                () -> unlisted.plan(secrets, false));
+    }
+
+    @Test
+    void machineWithAStoreDoesNotCountAsEmpty() throws Exception {
+        write(files.store().resolve("data"), "");
+        var secrets = PreparedSecrets.generate(machine.now());
+        var listed =
+                new Unattended(machine, spec(Map.of()), List.of(new HostPort("192.0.2.11", 6443)));
+        assertFails(RejectedException.class, "store exists", () -> listed.plan(secrets, false));
+    }
+
     private void failInstallation(Waiter.Action leaveCluster)
             throws IOException, InterruptedException {
         machine.install(

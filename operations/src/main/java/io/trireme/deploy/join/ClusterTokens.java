@@ -69,8 +69,28 @@ public final class ClusterTokens {
      */
     public JoinToken create(boolean server, Optional<Instant> expiration, Optional<String> node)
             throws IOException, InterruptedException {
+        return store(BootstrapToken.generate(new SecureRandom()), server, expiration, node);
+    }
+
+    /** Stores a worker's token that was generated earlier, unless the cluster has it. */
+    public void ensure(BootstrapToken token, Optional<Instant> expiration)
+            throws IOException, InterruptedException {
+        try {
+            var _ = store(token, false, expiration, Optional.empty());
+        } catch (ApiClientException e) {
+            if (!e.isAlreadyExists()) {
+                throw e;
+            }
+        }
+    }
+
+    private JoinToken store(
+            BootstrapToken token,
+            boolean server,
+            Optional<Instant> expiration,
+            Optional<String> node)
+            throws IOException, InterruptedException {
         Optional<JoinProof> proof = server ? Optional.of(JoinProof.of(pkiDir)) : Optional.empty();
-        var token = BootstrapToken.generate(new SecureRandom());
         String end =
                 expiration.map(time -> time.truncatedTo(ChronoUnit.SECONDS).toString()).orElse("");
         var secret =

@@ -58,6 +58,10 @@ public final class JoinClient implements AutoCloseable {
         return URI.create("https://" + server);
     }
 
+    public AdminClient transport() {
+        return transport;
+    }
+
     public ApiClient api() {
         return api;
     }
@@ -83,6 +87,17 @@ public final class JoinClient implements AutoCloseable {
 
     public void remove(JoinApi.Member member) throws InterruptedException {
         api.send(jsonPost(JoinApi.REMOVE, member));
+    }
+
+    /** Needs an administrator's certificate, but not the shared secrets. */
+    public JoinToken createServerToken(Duration lifetime) throws InterruptedException {
+        var request = new TokenRoute.Request(true, Optional.of(lifetime), Optional.empty());
+        return JoinToken.parse(
+                JoinApi.JSON
+                        .readValue(
+                                api.send(jsonPost(TokenRoute.PATH, request)),
+                                TokenRoute.Created.class)
+                        .token());
     }
 
     /** Also succeeds with a revoked certificate, which an earlier attempt may have caused. */

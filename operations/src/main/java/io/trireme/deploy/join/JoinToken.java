@@ -46,7 +46,7 @@ public record JoinToken(BootstrapToken bootstrap, CaHash caHash, Optional<String
                 .formatted(
                         address.contains("[") ? "'" + address + "'" : address,
                         text(),
-                        serverProof.isPresent() ? "" : " --agent-only");
+                        serverProof.isPresent() ? "" : " --worker");
     }
 
     @Override

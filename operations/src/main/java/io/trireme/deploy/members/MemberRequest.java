@@ -1,5 +1,9 @@
 package io.trireme.deploy.members;
 
+import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.admin.JsonStream;
+
+import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -59,5 +63,12 @@ public record MemberRequest(Verb action, String name, String peer) {
         return Stream.concat(members.stream().filter(one -> !one.name().equals(name)), changed)
                 .sorted(Comparator.comparing(StoreMember::name))
                 .toList();
+    }
+
+    /** Applies this change through {@link MemberRoutes}. */
+    public MemberRoutes.Listing send(AdminClient client) throws IOException, InterruptedException {
+        try (var response = client.open(AdminClient.jsonPost(MemberRoutes.MEMBERS, this))) {
+            return JsonStream.next(response, MemberRoutes.Listing.class);
+        }
     }
 }

@@ -1,0 +1,63 @@
+package io.trireme.deploy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class PrepareCommandTest {
+    @TempDir Path directory;
+    private Path file;
+    private PreparedSecrets secrets;
+
+    @BeforeEach
+    void prepare() throws IOException {
+        assertEquals(0, new CommandRun().run("prepare", directory.toString()));
+        file = directory.resolve("server.secrets");
+        secrets = PreparedSecrets.read(file);
+    }
+
+    @Test
+    void workersFileIsOnlyAWorkersToken() throws Exception {
+        assertEquals(
+                new JoinToken(
+                        secrets.workerToken().orElseThrow(), secrets.caHash(), Optional.empty()),
+                JoinToken.parse(Files.readString(directory.resolve("worker.token"))));
+    }
+
+    @Test
+    void serversFileIsPrivateAndHasNoKeyOfTheStore() throws Exception {
+        assertEquals(
+                "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+        assertEquals(Set.of("ca.crt", "ca.key", "recovery.key"), secrets.files().files().keySet());
+    }
+
+    @Test
+    void secondRunReplacesNothing() throws Exception {
+        assertEquals(78, new CommandRun().run("prepare", directory.toString()));
+        assertEquals(secrets, PreparedSecrets.read(file));
+    }
+
+    @Test
+    void secretsMayBeWrappedAndSavedOnWindows() throws Exception {
+        Files.writeString(
+                file, "\uFEFF" + secrets.text().replaceAll(".{70}", "  $0\r\n"), UTF_16LE);
+        assertEquals(secrets, PreparedSecrets.read(file));
+    }
+
+    @Test
+    void wrongSecretsFileIsRejectedWithItsCause() throws Exception {
+        assertRejected(Files.writeString(file, secrets.text().substring(0, 500)), "is incomplete");
+        assertRejected(directory.resolve("worker.token"), "a token belongs in --token-file");
+        assertRejected(directory.resolve("missing"), "does not exist");
+    }
+
+    private static void assertRejected(Path wrong, String cause) {
+        var thrown = assertThrows(ConfigException.class, () -> PreparedSecrets.read(wrong));
+        assertTrue(thrown.getMessage().contains(cause), thrown::getMessage);
+    }
+}

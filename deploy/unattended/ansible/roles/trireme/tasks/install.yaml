@@ -1,0 +1,64 @@
+- name: Create the directory of the installation
+  ansible.builtin.file:
+    path: /etc/trireme-setup
+    state: directory
+    mode: "0700"
+
+- name: Copy the secret
+  ansible.builtin.copy:
+    src: "{{ trireme_secrets }}/{{ 'server.secrets' if trireme_is_server else 'worker.token' }}"
+    dest: /etc/trireme-setup/secret
+    mode: "0600"
+  diff: false
+
+- name: Write the options
+  ansible.builtin.copy:
+    content: "{{ {'server-addresses': trireme_server_addresses} | combine(server if trireme_is_server else worker) | to_nice_yaml }}"
+    dest: /etc/trireme-setup/options.yaml
+    mode: "0600"
+  vars:
+    server: "{{ {'secrets-file': 'secret'} | combine(trireme_server_options) }}"
+    worker: "{{ {'token-file': 'secret', 'worker': true} | combine(trireme_worker_options) }}"
+
+- name: Install
+  when: not ansible_check_mode
+  block:
+    - name: Copy the package
+      ansible.builtin.copy:
+        src: "{{ trireme_package }}"
+        dest: /etc/trireme-setup/trireme.deb
+        mode: "0644"
+
+    - name: Install busybox for `trireme check`
+      ansible.builtin.apt:
+        name: busybox-static
+        cache_valid_time: 3600
+
+    - name: Install the package
+      ansible.builtin.apt:
+        deb: /etc/trireme-setup/trireme.deb
+        install_recommends: false
+
+    # The machines wait for each other, so all must start, however few forks Ansible has.
+    - name: Start to create or join the cluster
+      ansible.builtin.command:
+        cmd: trireme {{ 'init' if trireme_is_server else 'join' }} --options options.yaml
+        chdir: /etc/trireme-setup
+      async: 3600
+      poll: 0
+      register: trireme_job
+      changed_when: true
+
+    - name: Wait for the cluster
+      ansible.builtin.async_status:
+        jid: "{{ trireme_job.ansible_job_id }}"
+      register: trireme_result
+      until: trireme_result is finished
+      retries: 360
+      delay: 10
+
+    - name: Delete the package and the secret
+      ansible.builtin.file:
+        path: /etc/trireme-setup/{{ item }}
+        state: absent
+      loop: [trireme.deb, secret]
