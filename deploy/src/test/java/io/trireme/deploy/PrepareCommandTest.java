@@ -6,8 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.install.PreparedSecrets;
+import io.trireme.deploy.join.JoinToken;
+
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+import java.util.Set;
 
 final class PrepareCommandTest {
     @TempDir Path directory;

@@ -83,9 +83,13 @@ final class SystemdMachines implements AutoCloseable {
 
     /** Boots a new machine from a copy of a root file system. */
     void create(String machine, Path debian) throws IOException, InterruptedException {
+        createDisk(machine, debian);
+        boot(machine);
+    }
+
+    void createDisk(String machine, Path debian) throws IOException, InterruptedException {
         Programs.HOST.output("cp", "-a", "--reflink=auto", debian + "/.", file(machine, "/") + "/");
         configureNetwork(machine);
-        boot(machine);
     }
 
     private void configureNetwork(String machine) throws IOException {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trireme.api.names.IpRange;
 import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.backup.BackupDirectory;
+import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.wait.Wait;
