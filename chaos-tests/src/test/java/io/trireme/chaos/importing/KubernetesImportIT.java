@@ -75,8 +75,14 @@ final class KubernetesImportIT {
             old.stop("kube-apiserver");
             String snapshot = old.saveSnapshot().toString();
             withoutKeys = convert(snapshot, "--dry-run");
-            fromSnapshot = json(convert(snapshot, keys, "--to=" + directory.resolve("files")));
-            fromEtcd = json(convert(old.etcdUrl, keys, "--dry-run"));
+            fromSnapshot =
+                    json(
+                            convert(
+                                    snapshot,
+                                    keys,
+                                    "--allow-loss",
+                                    "--to=" + directory.resolve("files")));
+            fromEtcd = json(convert(old.etcdUrl, keys, "--allow-loss", "--dry-run"));
         }
         trireme.run(
                         "store",
@@ -89,10 +95,9 @@ final class KubernetesImportIT {
                         "--nodes=0",
                         "--port=" + port)
                 .requireSuccess();
-        // As in the old cluster, because no kubelet reports.
+
         trireme.run(
                         "up",
-                        "--set=controllers=*,-node-lifecycle-controller",
                         "--dir=" + directory + "/cluster",
                         "--kubeconfig=" + directory + "/new.conf")
                 .requireSuccess();
@@ -241,15 +246,32 @@ final class KubernetesImportIT {
     }
 
     @Test
+    void onlyTheEncryptionOfOtherResourcesIsLost() {
+        assertEquals(
+                List.of("the encryption of configmaps", "the encryption of widgets.example.com"),
+                fromSnapshot
+                        .path("lost")
+                        .valueStream()
+                        .map(group -> group.path("reason").asString().replaceFirst(";.*", ""))
+                        .toList());
+    }
+
+    @Test
     void settingsAreDetected() {
         JsonNode settings = fromSnapshot.path("settings");
         assertEquals(
                 JSON.valueToTree(
                         Map.of(
-                                "service-cidr", "10.96.0.0/12",
-                                "cluster-cidr", "10.200.0.0/16",
-                                "node-cidr-mask-size-ipv4", "25",
-                                "service-account-issuer", "https://issuer.shop.test")),
+                                "service-cidr",
+                                "10.96.0.0/12",
+                                "cluster-cidr",
+                                "10.200.0.0/16",
+                                "controllers",
+                                "*,-node-lifecycle-controller",
+                                "node-cidr-mask-size-ipv4",
+                                "25",
+                                "service-account-issuer",
+                                "https://issuer.shop.test")),
                 settings.path("server"));
         assertEquals(
                 JSON.valueToTree(List.of("--cluster-domain=shop.test", "--disable=network")),

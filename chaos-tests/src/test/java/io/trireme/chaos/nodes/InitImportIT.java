@@ -58,7 +58,12 @@ final class InitImportIT {
             String withoutKeys =
                     "trireme init --import %1$s/snapshot.db --old-pki %1$s/pki".formatted(old)
                             + InstallIT.NO_EVICTION;
-            String init = withoutKeys + " --encryption-provider-config " + old + "/encryption.yaml";
+            // The old cluster also encrypts ConfigMaps, which takes consent.
+            String init =
+                    withoutKeys
+                            + " --allow-loss --encryption-provider-config "
+                            + old
+                            + "/encryption.yaml";
 
             assertExit(78, machines.type(MACHINE, withoutKeys));
             assertEquals("", succeed(machines, InstallIT.LEFTOVERS));

@@ -97,6 +97,7 @@ public final class RestorePoint {
             Path backup,
             SharedSecrets shared,
             SortedMap<String, String> settings,
+            ConfiguredFiles files,
             List<String> names)
             throws IOException {
         String clusterId = BackupReader.verify(backup).origin().clusterId();
@@ -105,7 +106,7 @@ public final class RestorePoint {
                                 clusterId,
                                 shared.files(),
                                 settings,
-                                Optional.of(ConfiguredFiles.NONE),
+                                Optional.of(files),
                                 names,
                                 List.of())
                         .write(secretsFile(backup));

@@ -14,11 +14,11 @@ import io.trireme.store.core.Lease;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
@@ -30,11 +30,10 @@ final class Conversion {
 
     final ClusterFacts facts = new ClusterFacts();
     final SortedMap<String, Long> objects = new TreeMap<>();
-    final Omissions skipped = new Omissions();
-    final Omissions lost = new Omissions();
+    final Findings findings = new Findings();
 
-    /** The resources other than Secrets that were encrypted. */
-    final Set<String> decrypted = new TreeSet<>();
+    /** These wait until all DaemonSets of k3s' ServiceLB are known. */
+    private final List<Map.Entry<KeyValue, ImportedObject>> loadBalancers = new ArrayList<>();
 
     private final ImportCodec codec;
     private final Consumer<KeyValue> target;
@@ -49,14 +48,14 @@ final class Conversion {
         String key = entry.key().toUtf8();
         if (OldControlPlane.isInternal(key)) {
             facts.observeInternal(key, entry.value());
-            skipped.add("internal state of the old API servers", key);
+            findings.skipped.add("internal state of the old API servers", key);
         } else if (!key.startsWith(StoredValues.PREFIX)) {
-            lost.add("another program's keys, outside " + StoredValues.PREFIX, key);
+            findings.lost.add("another program's keys, outside " + StoredValues.PREFIX, key);
         } else {
             try {
                 add(entry, decode(entry));
             } catch (UnreadableException e) {
-                lost.add(e.getMessage(), key);
+                findings.lost.add(e.getMessage(), key);
             }
         }
     }
@@ -64,18 +63,34 @@ final class Conversion {
     private void add(KeyValue entry, ImportedObject object) {
         facts.observe(object);
         if (OldControlPlane.owns(object)) {
-            skipped.add("objects of the old control plane", entry.key().toUtf8());
-            return;
+            findings.skipped.add("objects of the old control plane", entry.key().toUtf8());
+        } else if (K3sObjects.isMetricsServer(object)) {
+            findings.skipped.add(
+                    "k3s' metrics-server, which the built-in one replaces", entry.key().toUtf8());
+        } else if (object.finalizers().contains(K3sObjects.LOAD_BALANCER_FINALIZER)) {
+            loadBalancers.add(Map.entry(entry, object));
+        } else {
+            store(entry, object);
+        }
+    }
+
+    /** Stores the objects that waited for the last entry. */
+    void finish() {
+        loadBalancers.forEach(service -> store(service.getKey(), service.getValue()));
+    }
+
+    private void store(KeyValue entry, ImportedObject object) {
+        ObjectChecks.check(object, entry.key().toUtf8(), findings);
+        if (object.removeFinalizers(K3sObjects.deadFinalizers(object, facts.balancedServices))) {
+            findings.skipped.add(
+                    "the finalizers of k3s' controllers on these objects", entry.key().toUtf8());
         }
         for (String field : object.unknownFields()) {
-            lost.add(field + " of " + object.type(), entry.key().toUtf8());
+            findings.lost.add(field + " of " + object.type(), entry.key().toUtf8());
         }
         LeaseId lease = LeaseId.NONE;
         switch (object.type()) {
-            case "nodes" -> {
-                OldControlPlane.releaseNode(object);
-                checkRelease(object, entry.key().toUtf8());
-            }
+            case "nodes" -> checkRelease(object, entry.key().toUtf8());
             case "events" -> lease = new LeaseId(1 + events++ / SharedLease.OBJECTS_MAX);
             case "services" ->
                     ServiceClaims.of(object.tree())
@@ -83,7 +98,10 @@ final class Conversion {
             default -> {}
         }
         if (ImportCodec.isEncrypted(entry.value()) && !object.type().equals("secrets")) {
-            decrypted.add(object.type());
+            findings.lost.add(
+                    "the encryption of %s; they are in plaintext until the servers have an encryption-provider-config"
+                            .formatted(object.type()),
+                    entry.key().toUtf8());
         }
         Bytes key = StorageKeys.key(object.resource(), object.namespace(), object.name());
         put(entry, key, codec.encrypt(key, Bytes.wrap(Trees.stored(object.tree()))), lease);
@@ -94,7 +112,7 @@ final class Conversion {
     private void checkRelease(ImportedObject node, String key) {
         String release = Fields.text(node.tree(), "status", "nodeInfo", "kubeletVersion");
         if (minor(release) > minor(VersionDocument.GIT_VERSION)) {
-            lost.add(
+            findings.lost.add(
                     "fields that Kubernetes added after %s, in any object; these nodes run %s"
                             .formatted(VersionDocument.GIT_VERSION, release),
                     key);

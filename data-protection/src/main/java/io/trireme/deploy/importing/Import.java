@@ -5,13 +5,14 @@ import io.trireme.api.pem.Pem;
 import io.trireme.deploy.backup.NewFile;
 import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.ConfigText;
+import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.encryption.ImportCodec;
 import io.trireme.deploy.pki.ClusterPki.ClientFiles;
 import io.trireme.deploy.pki.ImportedPki;
 import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.deploy.pki.SharedSecrets;
+import io.trireme.deploy.settings.stored.ConfiguredFiles;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.backup.BackupOrigin;
 import io.trireme.store.backup.BackupWriter;
@@ -26,9 +27,9 @@ import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 
 /** One import: it reads and checks the whole source, and only then writes the backup. */
 public final class Import implements AutoCloseable {
@@ -80,6 +81,7 @@ public final class Import implements AutoCloseable {
         Source.Read read;
         try {
             read = source.forEach(scratch, conversion::add);
+            conversion.finish();
             entries.add(codec.keyring(read.revision()));
         } catch (UncheckedIOException e) {
             throw e.getCause();
@@ -88,15 +90,25 @@ public final class Import implements AutoCloseable {
             throw new ConfigException(
                     request.source()
                             + " holds no readable Kubernetes object under /registry/"
-                            + conversion.lost.groups().stream()
+                            + conversion.findings.lost.groups().stream()
                                     .map(group -> ": " + group.reason())
                                     .findFirst()
                                     .orElse(""));
         }
         requireSameCluster(pki, conversion.facts.rootCa);
+        conversion.facts.observeManifests(pki.directory().resolve("..").normalize());
+        var transfer =
+                new FlagTransfer(
+                        request.settings(), pki, new ServerKeys(work), conversion.findings);
+        transfer.transfer(conversion.facts.flags);
         ImportedSettings settings =
-                SettingsPlan.plan(
-                        conversion.facts, pki.k3s(), pki.apiServerNames(), request.settings());
+                new SettingsPlan(conversion.facts, pki.k3s(), pki.apiServerNames(), transfer)
+                        .plan();
+        ServerConfig config = transfer.load();
+        var files = ConfiguredFiles.read(config);
+        if (!files.unreadable().isEmpty()) {
+            throw new ConfigException(String.join("; ", files.unreadable().values()));
+        }
         var state =
                 new BackupWriter.State(
                         read.revision(),
@@ -108,7 +120,8 @@ public final class Import implements AutoCloseable {
                 report(pki, read, conversion, settings),
                 state,
                 secrets,
-                validate(settings.server()));
+                config.backups().clusterSettings(),
+                files);
     }
 
     private static void requireSameCluster(ImportedPki pki, String rootCa) throws IOException {
@@ -129,52 +142,18 @@ public final class Import implements AutoCloseable {
         }
     }
 
-    /** Reads the settings as a server will, so that no restore fails on them. */
-    private SortedMap<String, String> validate(SortedMap<String, String> settings)
-            throws IOException {
-        var text =
-                new ConfigText(
-                        Path.of("the imported settings"),
-                        """
-                        name: import
-                        cluster-id: import
-                        data-dir: %s
-                        pki-dir: %s
-                        members: {import: "127.0.0.1:2380"}
-                        api-bind: 127.0.0.1:6443
-                        """
-                                .formatted(
-                                        ConfigText.scalar(work.resolve("store").toString()),
-                                        ConfigText.scalar(work.resolve("pki").toString())));
-        for (var setting : settings.entrySet()) {
-            String key = setting.getKey();
-            text = text.put(key, key + ": " + ConfigText.value(setting.getValue()));
-        }
-        var shared = text.load().backups().clusterSettings();
-        for (String key : settings.keySet()) {
-            if (!shared.containsKey(key)) {
-                throw new ConfigException(key + " belongs to one machine; set it in the restore");
-            }
-        }
-        return new TreeMap<>(shared);
-    }
-
     private static ImportReport report(
             ImportedPki pki, Source.Read read, Conversion conversion, ImportedSettings settings) {
         var warnings = new ArrayList<>(settings.warnings());
         read.caveat().ifPresent(warnings::add);
-        if (!conversion.decrypted.isEmpty()) {
-            warnings.add(
-                    String.join(", ", conversion.decrypted)
-                            + " were encrypted, and are in plaintext until the servers have an encryption-provider-config");
-        }
+
         return new ImportReport(
                 pki.k3s() ? "k3s" : "kubeadm",
                 read.revision().value(),
                 conversion.objects,
                 settings,
-                conversion.skipped.groups(),
-                conversion.lost.groups(),
+                conversion.findings.skipped.groups(),
+                conversion.findings.lost.groups(),
                 warnings);
     }
 
@@ -184,16 +163,19 @@ public final class Import implements AutoCloseable {
         private final BackupWriter.State state;
         private final SharedSecrets secrets;
         private final SortedMap<String, String> settings;
+        private final ConfiguredFiles files;
 
         private Converted(
                 ImportReport report,
                 BackupWriter.State state,
                 SharedSecrets secrets,
-                SortedMap<String, String> settings) {
+                SortedMap<String, String> settings,
+                ConfiguredFiles files) {
             this.report = report;
             this.state = state;
             this.secrets = secrets;
             this.settings = settings;
+            this.files = files;
         }
 
         public ImportReport report() {
@@ -219,7 +201,15 @@ public final class Import implements AutoCloseable {
             try (var file = NewFile.begin(backup)) {
                 file.write(out -> BackupWriter.write(state, origin, out));
                 RestorePoint.sealImported(
-                        file.keep(), secrets, settings, report.settings().apiNames());
+                        file.keep(),
+                        secrets,
+                        settings,
+                        files,
+                        Stream.concat(
+                                        report.settings().apiNames().stream(),
+                                        report.settings().endpoints().stream())
+                                .distinct()
+                                .toList());
             }
             Files.move(RecoveryKey.file(work.resolve("pki")), RecoveryKey.file(result));
 

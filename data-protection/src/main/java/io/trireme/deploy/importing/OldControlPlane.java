@@ -1,17 +1,15 @@
 package io.trireme.deploy.importing;
 
 import io.trireme.api.discovery.ApiServiceSpecs;
-import io.trireme.api.kinds.Fields;
 
-import tools.jackson.databind.node.ArrayNode;
-
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /** The keys and objects that describe the old control plane, and that Trireme's replaces. */
 final class OldControlPlane {
-    private static final Set<String> COMPONENTS =
-            Set.of("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler");
+    static final List<String> COMPONENTS =
+            List.of("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler");
 
     private static final Set<String> LEASES =
             Set.of(
@@ -59,18 +57,8 @@ final class OldControlPlane {
                                             .equals("kube-apiserver"));
             case "apiservices.apiregistration.k8s.io" ->
                     object.label(ApiServiceSpecs.LABEL).equals(ApiServiceSpecs.ON_START);
+            case "etcdsnapshotfiles.k3s.cattle.io" -> true;
             default -> false;
         };
-    }
-
-    /** Removes the finalizers of k3s' own controllers, which would block a Node's deletion. */
-    static void releaseNode(ImportedObject node) {
-        if (Fields.at(node.tree(), "metadata", "finalizers") instanceof ArrayNode finalizers) {
-            finalizers.removeIf(
-                    one ->
-                            one.asString("")
-                                    .matches(
-                                            "wrangler\\.cattle\\.io/(node|managed-etcd-controller)"));
-        }
     }
 }

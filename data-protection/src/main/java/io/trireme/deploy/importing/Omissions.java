@@ -7,7 +7,7 @@ import java.util.TreeMap;
 
 /** Keys grouped by a reason, with all of them counted and the first ones named. */
 public final class Omissions {
-    private static final int KEYS_MAX = 50;
+    private static final int KEYS_MAX = 10_000;
     private static final int REASONS_MAX = 200;
 
     private final SortedMap<String, Group> groups = new TreeMap<>();

@@ -48,7 +48,8 @@ final class ImportOptions {
 
     @Option(
             names = "--allow-loss",
-            description = "go on without the keys and fields that cannot be imported")
+            description =
+                    "go on without the keys, fields, volumes and security settings that cannot be imported")
     private boolean allowLoss;
 
     boolean isAnyGiven() {
@@ -93,7 +94,7 @@ final class ImportOptions {
         long lost = converted.report().lost().stream().mapToLong(Omissions.Group::count).sum();
         if (lost > 0 && !allowLoss) {
             throw new ConfigException(
-                    "%d of the keys or fields cannot be imported, and nothing was created; remove the causes above, or pass --allow-loss"
+                    "%d of the keys, fields or settings cannot be imported, and nothing was created; remove the causes above, or pass --allow-loss"
                             .formatted(lost));
         }
     }

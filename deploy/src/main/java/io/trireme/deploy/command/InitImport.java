@@ -2,6 +2,7 @@ package io.trireme.deploy.command;
 
 import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ConfigKeys;
 import io.trireme.deploy.config.ShellText;
 import io.trireme.deploy.importing.Import;
 import io.trireme.deploy.importing.ImportedSettings;
@@ -35,9 +36,9 @@ import java.util.stream.Stream;
 final class InitImport {
     private static final Path WORK = MachineFiles.SYSTEM.importWork();
 
-    /** The keys that an import detects. {@code init} applies the others itself. */
-    private static final List<String> DETECTED =
-            List.of("service-cidr", "cluster-cidr", "service-account-issuer", "api-audiences");
+    /** The cluster-wide keys that {@code init} applies without the import. */
+    private static final List<String> APPLIED_BY_INIT =
+            List.of("api-virtual-ip", "archive-url", "encryption-provider-config");
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
@@ -89,7 +90,7 @@ final class InitImport {
         // This runs after the import has deleted its own files, also after Ctrl-C.
         WORK.toFile().deleteOnExit();
         var settings = new TreeMap<>(own.settings());
-        settings.keySet().retainAll(DETECTED);
+        settings.keySet().removeIf(key -> !isImported(key));
         try (var work = new Import(WORK, InstantSource.system().instant())) {
             Import.Converted converted = options.read(work, source.orElseThrow(), settings, out);
             options.requireComplete(converted);
@@ -103,18 +104,24 @@ final class InitImport {
                     new Init(
                             machine,
                             with(own, found),
-                            Optional.of(restore.importedFrom(source.orElseThrow())));
-            return with(init.run(tokenLifetime), found);
+                            Optional.of(
+                                    restore.importedFrom(
+                                            source.orElseThrow(), found.destinations())));
+            return with(init.run(tokenLifetime), own, found);
         }
     }
 
-    /** Without these options, a node would run its own add-ons beside the imported ones. */
-    static Init.JoinCommands with(Init.JoinCommands join, ImportedSettings found) {
+    /**
+     * Without these options, a node would run its own add-ons beside the imported ones. If this
+     * server has no agent because a kubelet still runs, neither have the next ones.
+     */
+    static Init.JoinCommands with(Init.JoinCommands join, MachineSpec own, ImportedSettings found) {
         String options =
                 found.agentArguments().stream()
                         .map(argument -> " " + ShellText.quoted("--agent-arg=" + argument))
                         .collect(Collectors.joining());
-        return new Init.JoinCommands(join.server() + options, join.worker() + options);
+        return new Init.JoinCommands(
+                join.server() + (own.agent() ? options : " --no-agent"), join.worker() + options);
     }
 
     /** Adds the detected names, and the agent's options that the operator has not given. */
@@ -129,17 +136,24 @@ final class InitImport {
                 found.agentArguments().stream()
                         .filter(argument -> own.agent() && !given.contains(optionName(argument)))
                         .filter(argument -> !own.agentArguments().contains(argument));
+        // The backup has copies of these files, which joining servers receive.
+        var settings = new TreeMap<>(own.settings());
+        settings.keySet().removeIf(key -> isImported(key) && ConfigKeys.namesFile(key));
         return new MachineSpec(
                 own.name(),
                 own.address(),
                 own.server(),
                 own.agent(),
-                Stream.concat(own.names().stream(), found.apiNames().stream()).distinct().toList(),
-                own.settings(),
+                found.certificateNames(List.of(own.name(), own.address()), own.names()),
+                settings,
                 Stream.concat(own.agentArguments().stream(), added).toList());
     }
 
     private static String optionName(String argument) {
         return argument.split("=", 2)[0];
+    }
+
+    private static boolean isImported(String key) {
+        return ConfigKeys.isClusterWide(key) && !APPLIED_BY_INIT.contains(key);
     }
 }

@@ -17,6 +17,9 @@ final class InitImportTest {
                     new TreeMap<>(),
                     List.of("--cluster-domain=a;b", "--disable=proxy,dns"),
                     List.of("api.test"),
+                    new TreeMap<>(),
+                    List.of(),
+                    List.of(),
                     List.of());
 
     @Test
@@ -24,7 +27,15 @@ final class InitImportTest {
         String options = " '--agent-arg=--cluster-domain=a;b' --agent-arg=--disable=proxy,dns";
         assertEquals(
                 new Init.JoinCommands("server" + options, "worker" + options),
-                InitImport.with(new Init.JoinCommands("server", "worker"), FOUND));
+                InitImport.with(new Init.JoinCommands("server", "worker"), machine(true), FOUND));
+        assertEquals(
+                new Init.JoinCommands("server --no-agent", "worker" + options),
+                InitImport.with(new Init.JoinCommands("server", "worker"), machine(false), FOUND));
+    }
+
+    private static MachineSpec machine(boolean agent) {
+        return new MachineSpec(
+                "a", "192.0.2.1", true, agent, List.of(), new TreeMap<>(), List.of());
     }
 
     @Test

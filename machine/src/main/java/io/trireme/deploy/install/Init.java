@@ -76,16 +76,11 @@ public final class Init {
     private ServerSettings check() throws IOException, InterruptedException {
         boolean _ = record().isNew(machine.files());
         IpRange subnet = MachineAddress.subnet(spec.ip());
+        String clusterId = UUID.randomUUID().toString();
         var settings =
-                ServerSettings.first(
-                        machine.files(),
-                        restore.map(
-                                        backup ->
-                                                backup.withOldSettings(
-                                                        spec, subnet, machine.files().pki()))
-                                .orElse(spec),
-                        subnet,
-                        UUID.randomUUID().toString());
+                restore.isPresent()
+                        ? restore.get().settings(machine.files(), spec, subnet, clusterId)
+                        : ServerSettings.first(machine.files(), spec, subnet, clusterId);
         ServerConfig planned = machine.findServer().orElse(settings.validate());
         // The CA does not exist yet, and the checks do not depend on its hash.
         machine.check(Optional.of(planned), agent(planned, new CaHash("0".repeat(64))))

@@ -54,4 +54,10 @@ public record MachineSpec(
                 + (server ? "" : " --agent-only")
                 + (agent ? "" : " --no-agent");
     }
+
+    boolean runsPodNetwork() {
+        return agent
+                && agentArguments.stream()
+                        .noneMatch(one -> one.matches("--disable=(.*,)?network(,.*)?"));
+    }
 }

@@ -57,6 +57,9 @@ final class NodePreflight {
         if (agent.runs(AgentConfig.Part.KUBELET)) {
             PodCgroups.findKernelProblem(PodCgroups.MOUNT).ifPresent(checks::fail);
             checkKubelet(agent, isNew);
+            if (isNew) {
+                checkKubeletDirectory(Path.of("/var/lib/kubelet"), agent.dataDirectory());
+            }
         }
     }
 
@@ -96,6 +99,20 @@ final class NodePreflight {
                     "the container runtime has pods of another kubelet, such as "
                             + pods.getFirst()
                             + "; remove them with `kubeadm reset` or `crictl rmp --all --force`");
+        }
+    }
+
+    /**
+     * CSI drivers and device plugins use this path, so the agent must be able to link it to its own
+     * directory.
+     */
+    void checkKubeletDirectory(Path stock, Path agentData) throws IOException {
+        if (Files.isDirectory(stock)
+                && MachineFiles.hasContent(stock)
+                && !realPath(stock).startsWith(realPath(agentData))) {
+            checks.fail(
+                    "%1$s has another kubelet's files, so no CSI driver or device plugin could register; stop that kubelet, and run: mv %1$s %1$s.old"
+                            .formatted(stock));
         }
     }
 

@@ -24,9 +24,13 @@ public final class Restore {
     private final RestorePoint point;
     private final String option;
 
-    private Restore(RestorePoint point, String option) {
+    /** The networks of an imported cluster's Nodes and pods. */
+    private final List<String> destinations;
+
+    private Restore(RestorePoint point, String option, List<String> destinations) {
         this.point = point;
         this.option = option;
+        this.destinations = destinations;
     }
 
     /**
@@ -40,24 +44,27 @@ public final class Restore {
                             + String.join(", ", missing)
                             + ", which `init` needs; use `trireme backup restore --config`");
         }
-        return new Restore(point, " --restore " + point.file());
+        return new Restore(point, " --restore " + point.file(), List.of());
     }
 
     /** This restore, with the archive that its backup was assembled from. */
     public Restore from(ArchiveUrl archive) {
         return new Restore(
-                point, " --restore '" + archive + "' --to-revision " + point.summary().revision());
+                point,
+                " --restore '" + archive + "' --to-revision " + point.summary().revision(),
+                destinations);
     }
 
     /**
      * This restore, with the etcd that its backup was imported from. A repeated {@code init}
      * imports nothing, so the revision makes it fail if that etcd has other data by then.
      */
-    public Restore importedFrom(String etcd) {
+    public Restore importedFrom(String etcd, List<String> networks) {
         return new Restore(
                 point,
                 " --import %s # at revision %s"
-                        .formatted(ShellText.quoted(etcd), point.summary().revision()));
+                        .formatted(ShellText.quoted(etcd), point.summary().revision()),
+                networks);
     }
 
     /** The option that selects this backup. */
@@ -94,6 +101,13 @@ public final class Restore {
                 spec.names(),
                 settings,
                 spec.agentArguments());
+    }
+
+    /** The settings of the restored cluster's first server. */
+    ServerSettings settings(
+            MachineFiles files, MachineSpec spec, IpRange subnet, String clusterId) {
+        return ServerSettings.restored(
+                files, withOldSettings(spec, subnet, files.pki()), subnet, clusterId, destinations);
     }
 
     List<String> certificateNames() {

@@ -4,6 +4,7 @@ import io.trireme.api.names.IpRange;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigText;
 import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.config.PrivateNetworks;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.JoinApi;
 
@@ -27,9 +28,6 @@ final class ServerSettings {
     /** The units and {@code leave} rely on these. */
     private static final Set<String> FIXED_KEYS =
             Set.of("name", "cluster-id", "members", "join", "data-dir", "pki-dir");
-
-    private static final List<String> PRIVATE_NETWORKS =
-            List.of("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7");
 
     private static final String HEADER =
             "# Written by `trireme init` or `trireme join`. Restart the server after a change.\n# docs/reference/configuration.md lists all keys.\n";
@@ -66,21 +64,38 @@ final class ServerSettings {
      */
     static ServerSettings first(
             MachineFiles files, MachineSpec machine, IpRange subnet, String clusterId) {
+        var settings = restored(files, machine, subnet, clusterId, List.of());
+        settings.requireOutside("cluster-cidr", subnet);
+        return settings;
+    }
+
+    /**
+     * As {@link #first}, for a cluster that cannot choose its ranges. Another plugin's pod range
+     * may overlap the subnet.
+     *
+     * @param destinations further networks that the API server may call by default
+     */
+    static ServerSettings restored(
+            MachineFiles files,
+            MachineSpec machine,
+            IpRange subnet,
+            String clusterId,
+            List<String> destinations) {
         var settings = new ServerSettings(files, machine, Map.of(), API_PORT);
         settings.putClusterKeys(machine, clusterId);
-        settings.requireOutside(subnet);
+        settings.requireOutside("service-cidr", subnet);
+        if (machine.runsPodNetwork()) {
+            settings.requireOutside("cluster-cidr", subnet);
+        }
         // Nodes may be in other subnets of the same private network.
-        var nodes =
-                PRIVATE_NETWORKS.stream()
-                        .flatMap(text -> IpRange.find(text).stream())
-                        .filter(network -> network.holds(subnet))
-                        .findFirst()
-                        .orElse(subnet);
+        Stream<String> own =
+                Stream.concat(
+                                Stream.of(PrivateNetworks.widen(subnet)),
+                                settings.ranges("cluster-cidr"))
+                        .map(IpRange::toString);
         settings.keys.putIfAbsent(
                 "allowed-destinations",
-                Stream.concat(Stream.of(nodes), settings.ranges("cluster-cidr"))
-                        .map(IpRange::toString)
-                        .toList());
+                Stream.concat(own, destinations.stream()).distinct().toList());
         return settings;
     }
 
@@ -112,17 +127,13 @@ final class ServerSettings {
         return settings;
     }
 
-    private void requireOutside(IpRange subnet) {
-        for (String key : List.of("service-cidr", "cluster-cidr")) {
-            if (ranges(key)
-                    .anyMatch(
-                            range ->
-                                    range.holds(subnet.address())
-                                            || subnet.holds(range.address()))) {
-                throw new ConfigException(
-                        "%s %s overlaps this machine's network %s; choose another range with --set %s=RANGE"
-                                .formatted(key, keys.get(key), subnet, key));
-            }
+    private void requireOutside(String key, IpRange subnet) {
+        if (ranges(key)
+                .anyMatch(
+                        range -> range.holds(subnet.address()) || subnet.holds(range.address()))) {
+            throw new ConfigException(
+                    "%s %s overlaps this machine's network %s; choose another range with --set %s=RANGE"
+                            .formatted(key, keys.get(key), subnet, key));
         }
     }
 

@@ -88,6 +88,44 @@ final class MachineSetupTest {
     }
 
     @Test
+    void anotherPluginsRestoredRangeMayContainTheMachine() throws IOException {
+        var files = new MachineFiles(root);
+        var range = Map.of("cluster-cidr", "192.168.0.0/16");
+        var subnet = IpRange.find("192.168.1.0/24").orElseThrow();
+        var pods = List.of("10.0.0.0/8");
+        var config =
+                ServerSettings.restored(
+                                files,
+                                spec("192.168.1.5", range, "--disable=network,dns"),
+                                subnet,
+                                "id",
+                                pods)
+                        .validate();
+        assertEquals(List.of("192.168.0.0/16", "10.0.0.0/8"), config.outgoing().allowed());
+        assertInvalid(
+                "overlaps",
+                () ->
+                        ServerSettings.restored(
+                                files,
+                                spec("192.168.1.5", range, "--disable=network-policy"),
+                                subnet,
+                                "id",
+                                pods));
+    }
+
+    @Test
+    void anotherKubeletsDirectoryMustBeEmpty() throws IOException {
+        var checks = new Preflight(_ -> {});
+        Path stock = Files.createDirectory(root.resolve("kubelet"));
+        new NodePreflight(checks).checkKubeletDirectory(stock, root.resolve("agent"));
+        checks.requirePassed();
+
+        Files.createDirectory(stock.resolve("pods"));
+        new NodePreflight(checks).checkKubeletDirectory(stock, root.resolve("agent"));
+        assertFails(RuntimeException.class, "mv " + stock, checks::requirePassed);
+    }
+
+    @Test
     void setReplacesADefaultAndWhatFollowsFromIt() throws IOException {
         var config =
                 first(

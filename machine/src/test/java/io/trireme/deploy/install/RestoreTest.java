@@ -83,6 +83,6 @@ final class RestoreTest {
         assertEquals(" --restore " + file, restore.option());
         assertEquals(
                 " --import 'my etcd.db' # at revision 1",
-                restore.importedFrom("my etcd.db").option());
+                restore.importedFrom("my etcd.db", List.of()).option());
     }
 }

@@ -35,6 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -183,7 +184,13 @@ public final class JoinRoutes {
                 SharedSecrets.read(config.pkiDir()).files(),
                 shared,
                 peers,
-                sharedNames(),
+                Stream.concat(
+                                sharedNames().stream(),
+                                objects
+                                        .find(new GroupResource("", "nodes"), "", machine.name())
+                                        .stream()
+                                        .flatMap(JoinRoutes::takenOverNames))
+                        .toList(),
                 config.apiAdvertise().port(),
                 SettingsCopy.find(config).map(SettingsCopy::settings),
                 Optional.of(ConfiguredFiles.readRestored(config)));
@@ -234,6 +241,26 @@ public final class JoinRoutes {
         } catch (CertificateParsingException e) {
             throw new IOException("cannot read the names in " + config.apiCertificate(), e);
         }
+    }
+
+    /**
+     * The names by which clients reached an imported API server on a Node's machine. Unlike its
+     * addresses, a node cannot set the role itself.
+     */
+    static Stream<String> takenOverNames(JsonNode node) {
+        if (!node.at("/metadata/labels").has("node-role.kubernetes.io/control-plane")) {
+            return Stream.empty();
+        }
+        return Stream.concat(
+                Stream.of(node.at("/metadata/name").asString()),
+                node.at("/status/addresses")
+                        .valueStream()
+                        .filter(one -> one.path("type").asString("").equals("ExternalIP"))
+                        .flatMap(
+                                one ->
+                                        IpAddress.findStrict(one.path("address").asString(""))
+                                                .stream())
+                        .map(IpAddress::canonical));
     }
 
     private static String canonical(String host) {

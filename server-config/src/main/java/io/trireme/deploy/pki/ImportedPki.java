@@ -184,4 +184,12 @@ public record ImportedPki(Path directory, boolean k3s) {
         }
         return file;
     }
+
+    /** A file of the old server, which lies beside this directory if both were copied together. */
+    public Path locate(String oldPath) {
+        String usualParent = k3s ? "/var/lib/rancher/k3s/server/" : "/etc/kubernetes/";
+        return oldPath.startsWith(usualParent)
+                ? directory.normalize().resolveSibling(oldPath.substring(usualParent.length()))
+                : Path.of(oldPath);
+    }
 }

@@ -4,6 +4,7 @@ import io.trireme.node.kubelet.csi.CsiPlugin;
 
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -16,14 +17,26 @@ import java.util.stream.Stream;
 record StockKubeletDirectory(Path stock, Path own) {
     static final Path PATH = Path.of("/var/lib/kubelet");
 
-    /** Creates the link if the host path is below it and nothing has its name. */
-    void linkFor(String hostPath) throws IOException {
-        if (isBelow(hostPath) && Files.notExists(stock, LinkOption.NOFOLLOW_LINKS)) {
+    /**
+     * Creates the link if the host path is below it. It replaces only an empty directory, such as
+     * {@code kubeadm reset} leaves. The lock keeps one pod from deleting the link of another.
+     */
+    synchronized void linkFor(String hostPath) throws IOException {
+        if (!isBelow(hostPath) || isLinked()) {
+            return;
+        }
+        if (Files.isDirectory(stock, LinkOption.NOFOLLOW_LINKS)) {
             try {
-                Files.createSymbolicLink(stock, own);
-            } catch (FileAlreadyExistsException _) {
-                // Another pod was first.
+                Files.delete(stock);
+            } catch (FileSystemException _) {
+                // It has files or is a mount point. A plugin's pod gets an Event about it.
+                return;
             }
+        }
+        try {
+            Files.createSymbolicLink(stock, own);
+        } catch (FileAlreadyExistsException _) {
+            // It is another kubelet's link.
         }
     }
 
