@@ -11,9 +11,13 @@ import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.deploy.wait.Wait;
 import io.trireme.ports.FreePorts;
 
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +39,7 @@ import javax.net.ssl.SSLContext;
  */
 public final class StockControlPlane implements MeasuredControlPlane {
     private static final Duration START_LIMIT = Duration.ofMinutes(3);
-    private static final Duration POLL = Duration.ofMillis(250);
+    private static final Duration POLL = Duration.ofMillis(100);
     private static final int LOG_LINES = 10;
     private static final List<String> PROGRAMS =
             List.of("etcd", "kube-apiserver", "kube-scheduler");
@@ -92,10 +96,7 @@ public final class StockControlPlane implements MeasuredControlPlane {
      */
     public static StockControlPlane start(Path programs, Path parent)
             throws IOException, InterruptedException {
-        requirePrograms(programs);
-        var stock =
-                new StockControlPlane(programs, Files.createTempDirectory(parent, "kubernetes-"));
-        stock.atExit.register();
+        var stock = empty(programs, parent);
         try {
             stock.startServers();
             return stock;
@@ -103,6 +104,47 @@ public final class StockControlPlane implements MeasuredControlPlane {
             stock.close();
             throw e;
         }
+    }
+
+    /** A control plane without processes, for {@link #startSingle}. */
+    public static StockControlPlane empty(Path programs, Path parent) throws IOException {
+        requirePrograms(programs);
+        var stock =
+                new StockControlPlane(programs, Files.createTempDirectory(parent, "kubernetes-"));
+        stock.atExit.register();
+        return stock;
+    }
+
+    /**
+     * Starts one etcd without TLS and fsync, and then one API server, as controller-runtime's
+     * envtest does.
+     *
+     * @return the time until the API server was ready, without that for creating keys
+     */
+    public Duration startSingle() throws IOException, InterruptedException {
+        var pki = ClusterPki.openOrCreate(pki(), Instant.now());
+        pki.issueServer("single", List.of());
+        pki.issueAdmin();
+        pki.issueEtcdClient();
+        var ports = new FreePorts(RandomGenerator.getDefault());
+        int storePort = ports.next();
+        String store = "http://127.0.0.1:" + storePort;
+        int port = ports.next();
+        long start = System.nanoTime();
+        run(
+                "etcd",
+                List.of(
+                        programs.resolve("etcd").toString(),
+                        "--data-dir=" + directory.resolve("etcd"),
+                        "--listen-peer-urls=http://127.0.0.1:0",
+                        "--listen-client-urls=" + store,
+                        "--advertise-client-urls=" + store,
+                        "--unsafe-no-fsync"));
+        await(store, () -> isListening(storePort));
+        run("kube-apiserver", apiServerCommand(pki(), "single", port, store));
+        apiServers.add(URI.create("https://127.0.0.1:" + port));
+        awaitOk(apiServers.getFirst(), "/readyz");
+        return Duration.ofNanos(System.nanoTime() - start);
     }
 
     private void startServers() throws IOException, InterruptedException {
@@ -207,16 +249,28 @@ public final class StockControlPlane implements MeasuredControlPlane {
     }
 
     private void awaitOk(URI server, String path) throws IOException, InterruptedException {
-        long start = System.nanoTime();
         try (var transport =
                 new HttpTransport(HttpTransportConfig.of(List.of(server), adminTls()))) {
-            while (!isOk(transport, path)) {
-                requireAlive();
-                if (System.nanoTime() - start > START_LIMIT.toNanos()) {
-                    throw new IOException(server + path + " did not succeed within " + START_LIMIT);
-                }
-                Thread.sleep(POLL);
+            await(server + path, () -> isOk(transport, path));
+        }
+    }
+
+    private void await(String what, Wait.Attempt<Boolean, IOException> succeeds)
+            throws IOException, InterruptedException {
+        Wait wait = Wait.upTo(START_LIMIT).every(POLL);
+        while (!succeeds.run()) {
+            requireAlive();
+            if (!wait.pause()) {
+                throw new IOException(what + " did not succeed within " + START_LIMIT);
             }
+        }
+    }
+
+    private static boolean isListening(int port) throws IOException {
+        try (var _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            return true;
+        } catch (ConnectException _) {
+            return false;
         }
     }
 

@@ -11,6 +11,8 @@ import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.deploy.server.Server;
 import io.trireme.deploy.wait.Wait;
@@ -22,9 +24,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * An in-process server: a real API server with its store, controllers and scheduler. Clients
@@ -37,10 +42,12 @@ public final class EmbeddedControlPlane implements AutoCloseable {
 
     private final LocalCluster cluster;
     private final Server server;
+    private final URI address;
     private final HttpTransport transport;
     private final HollowNodes nodes = new HollowNodes();
 
-    private EmbeddedControlPlane(LocalCluster cluster, Server server) {
+    private EmbeddedControlPlane(LocalCluster cluster, Server server, URI address) {
+        this.address = address;
         this.cluster = cluster;
         this.server = server;
         var tls = TlsContexts.mutual(ca(), certificate(), key());
@@ -66,19 +73,34 @@ public final class EmbeddedControlPlane implements AutoCloseable {
      */
     public static EmbeddedControlPlane open(List<String> settings)
             throws IOException, InterruptedException {
+        return open(settings, Optional.empty(), List.of());
+    }
+
+    /**
+     * Like {@link #open(List)}, for clients on other machines.
+     *
+     * @param bind replaces the free loopback port, to which {@link #kubeconfig} still leads
+     * @param names additional names for the API server's certificate
+     */
+    static EmbeddedControlPlane open(
+            List<String> settings, Optional<HostPort> bind, List<String> names)
+            throws IOException, InterruptedException {
         Path folder = Files.createTempDirectory("trireme-");
         try {
             var cluster = LocalCluster.forThisProcess(folder, 1);
             var all = new ArrayList<>(List.of("--backup-interval=0", "--archive-retention=0"));
             all.addAll(settings);
             // There is no balancer, so the server itself listens where the kubeconfig leads.
-            all.add("--api-bind=" + cluster.layout().balancer());
-            var config =
-                    cluster.configuration(
-                            cluster.layout().servers().getFirst().name(),
-                            all.toArray(String[]::new));
+            HostPort api = bind.orElse(cluster.layout().balancer());
+            all.add("--api-bind=" + api);
+            String name = cluster.layout().servers().getFirst().name();
+            if (!names.isEmpty()) {
+                ClusterPki.openOrCreate(cluster.pkiFolder(), Instant.now())
+                        .issueServer(name, names);
+            }
+            var config = cluster.configuration(name, all.toArray(String[]::new));
             var server = Server.open(config, InstantSource.system(), new SecureRandom());
-            var opened = new EmbeddedControlPlane(cluster, server);
+            var opened = new EmbeddedControlPlane(cluster, server, api.reachedHere().url());
             try {
                 opened.awaitReady();
                 return opened;
@@ -149,7 +171,15 @@ public final class EmbeddedControlPlane implements AutoCloseable {
 
     /** The API server's address, {@code https://127.0.0.1:PORT}. */
     public URI address() {
-        return URI.create("https://" + cluster.layout().balancer());
+        return address;
+    }
+
+    HttpTransport transport() {
+        return transport;
+    }
+
+    CompletableFuture<Throwable> fault() {
+        return server.fault();
     }
 
     /** A kubeconfig file with the address, the CA, and the administrator's certificate and key. */

@@ -8,5 +8,8 @@
  * <p>The caller owns it; its threads are those of {@link io.trireme.deploy.server.Server} and of
  * its hollow nodes. It listens on loopback only. Several can be open at once, each with its own
  * ports and directory.
+ *
+ * <p>The container image runs one through {@code ContainerMain}, which also listens on other
+ * addresses.
  */
 package io.trireme.deploy.embedded;

@@ -1,0 +1,21 @@
+package io.trireme.deploy.embedded;
+
+import io.trireme.deploy.training.TrainingLoad;
+
+import java.io.IOException;
+import java.time.Duration;
+
+/**
+ * The run that the container image's AOT cache records: a start, and one round of common requests.
+ */
+final class ContainerTraining {
+    private ContainerTraining() {}
+
+    static void main() throws IOException, InterruptedException {
+        try (var controlPlane = EmbeddedControlPlane.open()) {
+            controlPlane.addHollowNodes(1);
+            TrainingLoad.run(controlPlane.transport(), Duration.ZERO);
+        }
+        System.exit(0);
+    }
+}
