@@ -34,7 +34,7 @@ jobs:
       fail-fast: false
       matrix:
         # `scenarios` needs the recordings, `apply` a kube-apiserver, and `add-ons` Traefik.
-        step: [simulation, fuzz, chaos, overload, restarts, package, systemd, ceph, upgrade, power-cuts, random-faults]
+        step: [simulation, fuzz, chaos, overload, restarts, image, package, systemd, ceph, upgrade, power-cuts, random-faults]
     steps:
       - uses: actions/checkout@v4
         with:

@@ -61,6 +61,7 @@ final class NightlyScriptTest {
                         "chaos FAILED",
                         "overload FAILED",
                         "restarts passed",
+                        "image passed",
                         "package passed",
                         "systemd passed",
                         "ceph passed",
