@@ -1,4 +1,5 @@
 package io.trireme.deploy.check;
+import io.trireme.api.names.PodNetworkMode;
 
 import io.trireme.deploy.check.CheckReport.Failure;
 import io.trireme.node.kubelet.image.BusyboxImages;
@@ -45,8 +46,7 @@ final class Diagnosis {
                             "\\b53\\b.*already in use",
                             "another program has taken port 53",
                             FREE_PORT_53),
-                    new Symptom(
-                            "allowed-destinations",
+                    new Symptom("wireguard-(tools|go)", "pod-network is wireguard, and the node lacks a program for it", "install wireguard-tools, and also wireguard-go if the kernel has no WireGuard"), new Symptom( "allowed-destinations",
                             "the servers may not connect to the node's address",
                             "add the node's network to allowed-destinations on every server"),
                     new Symptom(
@@ -68,17 +68,17 @@ final class Diagnosis {
 
     private Diagnosis() {}
 
-    static Failure of(Check check, String observed) {
+    static Failure of(Check check, String observed, PodNetworkMode network) {
         Advice advice =
                 SYMPTOMS.stream()
                         .filter(symptom -> symptom.message().matcher(observed).find())
                         .map(Symptom::advice)
                         .findFirst()
-                        .orElseGet(() -> usual(check));
+                        .orElseGet(() -> usual(check, network));
         return new Failure(check, observed, advice.cause(), advice.remedy());
     }
 
-    private static Advice usual(Check check) {
+    private static Advice usual(Check check, PodNetworkMode network) {
         return switch (check) {
             case CONDITIONS ->
                     new Advice(
@@ -121,14 +121,19 @@ final class Diagnosis {
                     new Advice(
                             "a firewall keeps pods from the API servers",
                             "open the API's port (TCP 6443 by default) on the servers to the nodes and the pod range");
-            case CROSS_NODE ->
-                    new Advice(
-                            "a firewall or the network drops forwarded packets between the nodes",
-                            "accept forwarded packets from and to the pod range, and open UDP 8472 between subnets; in a cloud, turn off the source and destination check");
+            case CROSS_NODE -> crossNode(network);
             case MTU ->
                     new Advice(
                             "the MTU of a node's network device is larger than the network between the nodes carries",
                             "give all nodes the network's MTU (`ip link set DEVICE mtu N`), restart their agents and recreate their pods");
         };
     }
+
+private static Advice crossNode(PodNetworkMode network) {
+String forward = "accept forwarded packets from and to the pod range";
+return switch (network) {
+case ROUTES -> new Advice("the network between the nodes drops packets with pods' addresses, as most clouds do, or a firewall drops them", "run `trireme config set pod-network=vxlan`; in firewalls, open UDP 8472 between the nodes, and " + forward);
+case VXLAN -> new Advice("a firewall drops the tunnel of pod-network=vxlan, or forwarded packets", "open UDP 8472 between the nodes, and " + forward);
+case WIREGUARD -> new Advice("a firewall drops the tunnel of pod-network=wireguard, or forwarded packets", "open UDP 51830 between the nodes, and " + forward + "; `wg show trireme-wg` lists the handshakes");
+}; }
 }

@@ -1,4 +1,5 @@
 package io.trireme.deploy.check;
+import io.trireme.api.names.PodNetworkMode;
 
 import com.google.common.base.Ascii;
 
@@ -19,7 +20,9 @@ final class Findings {
     private final Map<Check, Result> results = new EnumMap<>(Check.class);
     private final Map<Check, Failure> failures = new EnumMap<>(Check.class);
 
-    Findings() {
+    private final PodNetworkMode network;
+
+Findings(PodNetworkMode network) { this.network = network;
         Stream.of(Check.values()).forEach(check -> results.put(check, Result.skipped));
     }
 
@@ -29,7 +32,7 @@ final class Findings {
 
     synchronized void fail(Check check, String observed) {
         results.put(check, Result.failed);
-        failures.putIfAbsent(check, Diagnosis.of(check, oneLine(observed)));
+        failures.putIfAbsent(check, Diagnosis.of(check, oneLine(observed), network));
     }
 
     void add(Check check, Optional<String> failure) {

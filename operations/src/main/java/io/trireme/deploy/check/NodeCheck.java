@@ -1,4 +1,5 @@
 package io.trireme.deploy.check;
+import io.trireme.api.names.PodNetworkMode;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -32,7 +33,7 @@ final class NodeCheck {
     private final ApiClient api;
     private final CheckPods pods;
     private final Timeouts timeouts;
-    private final Findings findings = new Findings();
+    private final Findings findings;
 
     // These are set once START has passed.
     private Pod client;
@@ -44,7 +45,7 @@ final class NodeCheck {
     }
 
     NodeCheck(Node node, ApiClient api, CheckPods pods, Timeouts timeouts) {
-        this.node = node;
+        this.node = node; this.findings = new Findings(PodNetworkMode.of(node.getMetadata().getAnnotations()));
         this.api = api;
         this.pods = pods;
         this.timeouts = timeouts;

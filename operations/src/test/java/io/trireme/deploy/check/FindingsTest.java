@@ -1,4 +1,5 @@
 package io.trireme.deploy.check;
+import io.trireme.api.names.PodNetworkMode;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -16,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 
 final class FindingsTest {
-    private final Findings findings = new Findings();
+    private final Findings findings = new Findings(PodNetworkMode.ROUTES);
 
     @ParameterizedTest
     @CsvSource(
@@ -30,6 +31,7 @@ final class FindingsTest {
             START      | failed to find plugin "bridge" in path [/opt/cni/bin]              | bin_dir
             START      | the pod did not start within 30 s                                  | --timeout
             START      | OutOfpods: Pod was rejected                                        | pod limit
+                    CROSS_NODE | GET http://10.244.1.2:8080: timed out                              | config set pod-network=vxlan
             CONDITIONS | cannot listen on /10.96.0.10:53: Address already in use            | sport = :53
             CONDITIONS | Ready=Unknown: Kubelet stopped posting node status.                | start the agent
             LOGS       | 192.0.2.1 is not allowed (allowed-destinations)                    | allowed-destinations
