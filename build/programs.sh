@@ -122,6 +122,11 @@ need_node_programs() {
   need_static_busybox
 }
 
+need_wireguard() {
+  need wg "it configures WireGuard" wireguard-tools
+  [ -d /sys/module/wireguard ] || need wireguard-go "it stands in for a kernel without WireGuard" wireguard-go
+}
+
 need_static_busybox() {
   if ! command -v busybox >/dev/null || ldd "$(command -v busybox)" >/dev/null 2>&1; then need_package busybox-static; fi
 }

@@ -40,6 +40,8 @@ need_test_programs() {
   [ "$(id -u)" = 0 ] || return 0
   need_node_programs
   need slirp4netns "tests give nodes an uplink" slirp4netns
+  need_wireguard
+  need tcpdump "tests capture the packets between nodes" tcpdump
   need_without_service prometheus "tests scrape a cluster with it" prometheus
   need_without_service promtool "it tests the alerts" prometheus promtool
 }

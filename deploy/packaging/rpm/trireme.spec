@@ -12,7 +12,7 @@ Summary: Highly available Kubernetes with its store built in
 License: Apache-2.0
 AutoReqProv: no
 Requires: bash, libstdc++, shadow-utils, tar, cpio, containerd, containernetworking-plugins, nftables, conntrack-tools, iproute
-Recommends: busybox, iptables
+Recommends: busybox, iptables, wireguard-tools
 
 %description
 The control plane is three servers of one process each, and every node runs one

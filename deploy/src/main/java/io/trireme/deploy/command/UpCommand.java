@@ -169,6 +169,7 @@ public final class UpCommand implements Callable<Integer> {
         if (!cluster.exists()) {
             steps.add("create it, and write " + cluster.kubeconfig());
         }
+        LocalSettings.requirePodNetworkCanChange(cluster, PathKeys.withAbsolutePaths(set), unset);
         LocalSettings.plan(cluster, PathKeys.withAbsolutePaths(set), unset)
                 .forEach(text -> steps.add("change " + text.file()));
         for (String name : cluster.processes().names()) {
@@ -279,6 +280,7 @@ public final class UpCommand implements Callable<Integer> {
     private void changeSettings(LocalCluster cluster) throws IOException {
         cluster.resetKeys()
                 .forEach(key -> display.step("settings", "reset " + key + ": `up` sets this key"));
+        LocalSettings.requirePodNetworkCanChange(cluster, PathKeys.withAbsolutePaths(set), unset);
         if (LocalSettings.change(cluster, PathKeys.withAbsolutePaths(set), unset)) {
             boolean running = false;
             for (var server : cluster.layout().servers()) {

@@ -70,6 +70,24 @@ public final class LocalSettings {
         return changed;
     }
 
+    /** Rejects a change of {@code pod-network} that a cluster with data cannot make. */
+    public static void requirePodNetworkCanChange(
+            LocalCluster cluster, Map<String, String> set, List<String> unset) throws IOException {
+        if (!set.containsKey("pod-network") && !unset.contains("pod-network")) {
+            return;
+        }
+        for (ConfigText text : plan(cluster, set, unset)) {
+            ServerConfig next = text.load();
+            if (Files.exists(text.file()) && Files.exists(next.dataDir())) {
+                var present = ConfigText.read(text.file()).load().network().podNetwork();
+                var obstacle = present.findObstacleTo(next.network().podNetwork());
+                if (obstacle.isPresent()) {
+                    throw new ConfigException(obstacle.get());
+                }
+            }
+        }
+    }
+
     private static void requireNoClusterSetting(ServerConfig server, Set<String> keys) {
         var settings =
                 SettingsCopy.find(server).map(SettingsCopy::settings).orElse(ClusterSettings.NONE);

@@ -185,7 +185,9 @@ public final class Machine implements AutoCloseable {
         }
         if (agent.isPresent() && !services.isRunning(Service.AGENT)) {
             AgentConfig config = agentParser.apply(agent.get().arguments(files));
-            new NodePreflight(checks).check(config, isNew);
+            var node = new NodePreflight(checks);
+            node.check(config, isNew);
+            server.ifPresent(own -> node.checkWireGuard(own.network().podNetwork()));
         }
         return checks;
     }
@@ -416,7 +418,7 @@ public final class Machine implements AutoCloseable {
             node.requireReady();
             return;
         }
-        NodeCondition ready =
+        List<NodeCondition> conditions =
                 node
                         .api()
                         .resource(Node.class)
@@ -424,11 +426,23 @@ public final class Machine implements AutoCloseable {
                         .map(Node::getStatus)
                         .stream()
                         .flatMap(status -> status.getConditions().stream())
+                        .toList();
+        NodeCondition ready =
+                conditions.stream()
                         .filter(condition -> condition.getType().equals("Ready"))
                         .findAny()
                         .orElseThrow(() -> new NotYetException("it has not registered"));
         if (!ready.getStatus().equals("True") && !needsOtherNetwork(agent)) {
-            throw new NotYetException("it is not Ready: " + ready.getMessage());
+            // Ready only says that the runtime has no network, and not why.
+            NodeCondition cause =
+                    conditions.stream()
+                            .filter(
+                                    one ->
+                                            one.getType().equals("NetworkUnavailable")
+                                                    && one.getStatus().equals("True"))
+                            .findAny()
+                            .orElse(ready);
+            throw new NotYetException("it is not Ready: " + cause.getMessage());
         }
         if (!access.hasServingCertificate()) {
             throw new NotYetException("it has no serving certificate; see `kubectl get csr`");

@@ -1,5 +1,6 @@
 package io.trireme.deploy.install;
 
+import io.trireme.api.names.PodNetworkMode;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.agent.NodeMachine;
@@ -227,6 +228,13 @@ final class NodePreflight {
                     "the runtime uses the systemd cgroup driver, but "
                             + e.getMessage()
                             + "; install and start dbus, or set SystemdCgroup = false");
+        }
+    }
+
+    /** A worker learns the setting only after its join; its agent then reports what is missing. */
+    void checkWireGuard(PodNetworkMode network) {
+        if (network == PodNetworkMode.WIREGUARD) {
+            checkProgram("wg", "--no-install-recommends wireguard-tools");
         }
     }
 }

@@ -48,8 +48,8 @@ final class ClearTextGuard {
             delete table $table
             table $table {
               define inside = { "$wg", "$bridge", "lo" }
-              define original = 0x1000
-              define reply = 0x2000
+              define requests = 0x1000
+              define replies = 0x2000
               set pods-$ip { type $type; flags interval; $pods }
               set peers-$ip { type $type; $peers }
               set own-$ip { type $type; $own }
@@ -60,18 +60,18 @@ final class ClearTextGuard {
                 $ip daddr @pods-$ip iifgroup != 116 counter drop
               }
               chain steer {
-                ct direction original ct status dnat $ip daddr @peers-$ip ct mark set ct mark | $original
-                ct direction original ct mark & $original != 0 meta mark set meta mark | $mark
-                ct direction reply ct mark & $reply != 0 meta mark set meta mark | $mark
+                ct direction original ct status dnat $ip daddr @peers-$ip ct mark set ct mark | $requests
+                ct direction original ct mark & $requests != 0 meta mark set meta mark | $mark
+                ct direction reply ct mark & $replies != 0 meta mark set meta mark | $mark
               }
               chain prerouting {
                 type filter hook prerouting priority -50;
-                iifname "$wg" ct direction original $ip saddr @peers-$ip ct mark set ct mark | $reply
+                iifname "$wg" ct direction original $ip saddr @peers-$ip ct mark set ct mark | $replies
                 goto steer
               }
               chain node-ports {
-                tcp dport 30000-32767 tcp flags & (syn | ack) == syn ct mark set ct mark | $original
-                meta l4proto { udp, sctp } th dport 30000-32767 ct mark set ct mark | $original
+                tcp dport 30000-32767 tcp flags & (syn | ack) == syn ct mark set ct mark | $requests
+                meta l4proto { udp, sctp } th dport 30000-32767 ct mark set ct mark | $requests
               }
               chain output {
                 type route hook output priority -50;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.trireme.api.names.PodNetworkMode;
 import io.trireme.node.linux.IpPrefix;
 import io.trireme.node.linux.Links;
 
@@ -13,6 +14,7 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 final class NetworkPlanTest {
@@ -97,7 +99,60 @@ final class NetworkPlanTest {
         assertEquals("no network device has the node's address 192.168.1.1", failure.getMessage());
     }
 
+    @Test
+    void wireGuardGivesNoNodeTheKeyOrTheAddressOfAnother() {
+        NetworkPlan plan =
+                planOn(
+                        withKey(node("self", "10.244.0.0/24", "192.168.1.1"), 'S'),
+                        withKey(
+                                node(
+                                        "a",
+                                        "10.244.1.0/24",
+                                        "192.168.1.2",
+                                        "192.168.1.9",
+                                        "10.244.2.5"),
+                                'A'),
+                        withKey(node("b", "10.244.2.0/24", "192.168.1.3"), 'A'),
+                        withKey(node("c", "10.244.3.0/24", "192.168.1.4"), 'S'),
+                        withKey(node("d", "10.244.4.0/24", "192.168.1.9"), ' '));
+
+        var allowed =
+                Set.of(
+                        IpPrefix.parse("10.244.1.0/24").orElseThrow(),
+                        IpPrefix.of(ip("192.168.1.2")));
+        assertEquals(
+                List.of(new WireGuardPlan.Peer("192.168.1.2:51830", allowed)),
+                List.copyOf(plan.wireGuard().orElseThrow().peers().values()));
+        assertEquals(
+                List.of(
+                        "node a: another Node also has the address 192.168.1.9",
+                        "node b: it has the WireGuard key of another node",
+                        "node c: it has the WireGuard key of another node",
+                        "node d: another Node also has the address 192.168.1.9",
+                        "node d: it has published no WireGuard key"),
+                plan.problems());
+        assertEquals(
+                List.of("trireme-wg"),
+                plan.routes().stream().map(Route::device).distinct().toList());
+        assertEquals(8940, plan.mtu());
+    }
+
+    private static Node withKey(Node node, char letter) {
+        node.getMetadata()
+                .setAnnotations(
+                        Map.of(
+                                PodNetworkMode.ANNOTATION,
+                                "wireguard",
+                                PodNetworkMode.KEY_ANNOTATION,
+                                String.valueOf(letter).repeat(42) + "A="));
+        return node;
+    }
+
     private static NetworkPlan plan(Node... others) {
+        return planOn(SELF, others);
+    }
+
+    private static NetworkPlan planOn(Node self, Node... others) {
         var address =
                 new Links.Address(
                         ip("192.168.1.1"), IpPrefix.parse("192.168.1.0/24").orElseThrow());
@@ -113,8 +168,8 @@ final class NetworkPlanTest {
                                         List.of(address),
                                         Optional.empty())));
         return NetworkPlan.of(
-                NodeNetwork.of(SELF),
-                Stream.concat(Stream.of(SELF), Stream.of(others)).map(NodeNetwork::of).toList(),
+                NodeNetwork.of(self),
+                Stream.concat(Stream.of(self), Stream.of(others)).map(NodeNetwork::of).toList(),
                 List.of(),
                 links);
     }

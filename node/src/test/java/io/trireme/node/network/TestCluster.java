@@ -15,6 +15,7 @@ import io.trireme.client.events.EventRecorder;
 import io.trireme.client.informer.SharedInformers;
 import io.trireme.client.testing.FakeApiServer;
 import io.trireme.node.NodeContext;
+import io.trireme.node.linux.Commands;
 
 import org.awaitility.core.ConditionFactory;
 
@@ -236,7 +237,31 @@ public final class TestCluster implements AutoCloseable {
                         cniConfig(node).getParent(),
                         directory.resolve(node.name()).resolve("ipam"),
                         cniCache(node));
-        return PodNetwork.open(config, context(node), node.namespace().commands(), repairInterval);
+        return PodNetwork.open(config, context(node), commands(node), repairInterval);
+    }
+
+    /** Gives WireGuard's programs a /run of the node's own, for the socket of wireguard-go. */
+    Commands commands(TestHost node) {
+        String script =
+                """
+                case $1 in wg | setsid | test)
+                  exec unshare --mount sh -c 'mkdir -p "$0" && mount -n --bind "$0" /run && exec "$@"' "$0" "$@"
+                esac
+                exec "$@"
+                """;
+        return new Commands(
+                List.of(
+                        "nsenter",
+                        "--net=" + node.namespace().path(),
+                        "sh",
+                        "-c",
+                        script,
+                        directory.resolve(node.name()).resolve("run").toString()));
+    }
+
+    /** All packets between machines pass it. */
+    TestHost router() {
+        return router;
     }
 
     private TestHost host(String name) throws Exception {

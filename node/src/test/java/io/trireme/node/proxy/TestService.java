@@ -14,10 +14,10 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /** API objects for tests. A Service has port 80 for TCP and UDP, and its endpoints port 8080. */
-final class TestService {
+public final class TestService {
     private TestService() {}
 
-    static Service service(String name, String... clusterIps) {
+    public static Service service(String name, String... clusterIps) {
         return new ServiceBuilder()
                 .withNewMetadata()
                 .withNamespace("default")
@@ -41,7 +41,8 @@ final class TestService {
                 .build();
     }
 
-    static Service loadBalancer(String name, String clusterIp, int nodePort, String ingressIp) {
+    public static Service loadBalancer(
+            String name, String clusterIp, int nodePort, String ingressIp) {
         Service service =
                 service(name, clusterIp)
                         .edit()
@@ -58,7 +59,7 @@ final class TestService {
         return service;
     }
 
-    static EndpointSlice slice(String service, String addressType, Endpoint... endpoints) {
+    public static EndpointSlice slice(String service, String addressType, Endpoint... endpoints) {
         return new EndpointSliceBuilder()
                 .withNewMetadata()
                 .withNamespace("default")
@@ -80,7 +81,7 @@ final class TestService {
                 .build();
     }
 
-    static Endpoint ready(String address, String node) {
+    public static Endpoint ready(String address, String node) {
         return new EndpointBuilder().withAddresses(address).withNodeName(node).build();
     }
 

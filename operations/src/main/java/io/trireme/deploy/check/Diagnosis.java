@@ -1,6 +1,6 @@
 package io.trireme.deploy.check;
-import io.trireme.api.names.PodNetworkMode;
 
+import io.trireme.api.names.PodNetworkMode;
 import io.trireme.deploy.check.CheckReport.Failure;
 import io.trireme.node.kubelet.image.BusyboxImages;
 
@@ -46,7 +46,12 @@ final class Diagnosis {
                             "\\b53\\b.*already in use",
                             "another program has taken port 53",
                             FREE_PORT_53),
-                    new Symptom("wireguard-(tools|go)", "pod-network is wireguard, and the node lacks a program for it", "install wireguard-tools, and also wireguard-go if the kernel has no WireGuard"), new Symptom( "allowed-destinations",
+                    new Symptom(
+                            "wireguard-(tools|go)",
+                            "pod-network is wireguard, and the node lacks a program for it",
+                            "install wireguard-tools, and also wireguard-go if the kernel has no WireGuard"),
+                    new Symptom(
+                            "allowed-destinations",
                             "the servers may not connect to the node's address",
                             "add the node's network to allowed-destinations on every server"),
                     new Symptom(
@@ -129,11 +134,24 @@ final class Diagnosis {
         };
     }
 
-private static Advice crossNode(PodNetworkMode network) {
-String forward = "accept forwarded packets from and to the pod range";
-return switch (network) {
-case ROUTES -> new Advice("the network between the nodes drops packets with pods' addresses, as most clouds do, or a firewall drops them", "run `trireme config set pod-network=vxlan`; in firewalls, open UDP 8472 between the nodes, and " + forward);
-case VXLAN -> new Advice("a firewall drops the tunnel of pod-network=vxlan, or forwarded packets", "open UDP 8472 between the nodes, and " + forward);
-case WIREGUARD -> new Advice("a firewall drops the tunnel of pod-network=wireguard, or forwarded packets", "open UDP 51830 between the nodes, and " + forward + "; `wg show trireme-wg` lists the handshakes");
-}; }
+    private static Advice crossNode(PodNetworkMode network) {
+        String forward = "accept forwarded packets from and to the pod range";
+        return switch (network) {
+            case ROUTES ->
+                    new Advice(
+                            "the network between the nodes drops packets with pods' addresses, as most clouds do, or a firewall drops them",
+                            "run `trireme config set pod-network=vxlan`; in firewalls, open UDP 8472 between the nodes, and "
+                                    + forward);
+            case VXLAN ->
+                    new Advice(
+                            "a firewall drops the tunnel of pod-network=vxlan, or forwarded packets",
+                            "open UDP 8472 between the nodes, and " + forward);
+            case WIREGUARD ->
+                    new Advice(
+                            "a firewall drops the tunnel of pod-network=wireguard, or forwarded packets",
+                            "open UDP 51830 between the nodes, and "
+                                    + forward
+                                    + "; `wg show trireme-wg` lists the handshakes");
+        };
+    }
 }

@@ -1,8 +1,8 @@
 package io.trireme.deploy.check;
-import io.trireme.api.names.PodNetworkMode;
 
 import com.google.common.base.Ascii;
 
+import io.trireme.api.names.PodNetworkMode;
 import io.trireme.deploy.check.CheckReport.Failure;
 import io.trireme.deploy.check.CheckReport.NodeReport;
 import io.trireme.deploy.check.CheckReport.Result;
@@ -22,7 +22,8 @@ final class Findings {
 
     private final PodNetworkMode network;
 
-Findings(PodNetworkMode network) { this.network = network;
+    Findings(PodNetworkMode network) {
+        this.network = network;
         Stream.of(Check.values()).forEach(check -> results.put(check, Result.skipped));
     }
 

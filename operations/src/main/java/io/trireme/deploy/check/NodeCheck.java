@@ -1,11 +1,11 @@
 package io.trireme.deploy.check;
-import io.trireme.api.names.PodNetworkMode;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
+import io.trireme.api.names.PodNetworkMode;
 import io.trireme.api.pod.PodStates;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
@@ -45,7 +45,8 @@ final class NodeCheck {
     }
 
     NodeCheck(Node node, ApiClient api, CheckPods pods, Timeouts timeouts) {
-        this.node = node; this.findings = new Findings(PodNetworkMode.of(node.getMetadata().getAnnotations()));
+        this.node = node;
+        this.findings = new Findings(PodNetworkMode.of(node.getMetadata().getAnnotations()));
         this.api = api;
         this.pods = pods;
         this.timeouts = timeouts;

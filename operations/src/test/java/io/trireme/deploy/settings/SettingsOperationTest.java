@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.deploy.admin.RejectedException;
+import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigSource;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.config.SettingsReport;
@@ -110,7 +111,7 @@ final class SettingsOperationTest {
         Path file =
                 Files.writeString(
                         directory.resolve(name + ".yaml"),
-                        "{name: %s, cluster-id: test, data-dir: %s/data, pki-dir: %s, members: {%s: 'h:1'}, api-bind: 'h:2', backup-retention: 3}"
+                        "{name: %s, cluster-id: test, data-dir: %s/data, pki-dir: %s, members: {%s: 'h:1'}, api-bind: 'h:2', backup-retention: 3, cluster-cidr: 10.244.0.0/16}"
                                 .formatted(name, directory, directory, name));
         servers.put(name, new FakeServer(new ConfigSource(file, List.of(overrides))));
         return servers.get(name);
@@ -288,5 +289,17 @@ final class SettingsOperationTest {
     void planWarnsOfResetsOnlyWhenTheNodeFenceIsTurnedOn() throws Exception {
         assertTrue(set("node-fence=watchdog").notes().getLast().contains("resets its machine"));
         assertEquals(1, set("node-fence=off").notes().size());
+    }
+
+    @Test
+    void podNetworkChangesToVxlanButNotToWireGuard() throws Exception {
+        assertFalse(set("pod-network=vxlan").steps().isEmpty());
+        String refusal =
+                assertThrows(ConfigException.class, () -> set("pod-network=wireguard"))
+                        .getMessage();
+        assertTrue(
+                refusal.startsWith(
+                        "pod-network cannot change from routes to wireguard: running pods"),
+                refusal);
     }
 }

@@ -341,4 +341,18 @@ final class ServerConfigTest {
                         + " Name=true",
                 refusal(GOOD, "--feature-gates=MaxUnavailableStatefulSet"));
     }
+
+    @Test
+    void podNetworkThatNodesWouldNotLearnIsRefused() throws Exception {
+        assertTrue(
+                refusal(GOOD, "--pod-network=wg").contains("must be routes, vxlan or wireguard"));
+        assertTrue(refusal(GOOD, "--pod-network=wireguard").contains("needs cluster-cidr"));
+        assertTrue(
+                refusal(
+                                GOOD,
+                                "--pod-network=vxlan",
+                                "--cluster-cidr=10.244.0.0/16",
+                                "--controllers=*,-node-ipam-controller")
+                        .contains("node-ipam-controller"));
+    }
 }
