@@ -36,6 +36,7 @@ need_test_programs() {
   need chromium "tests open the console in it" chromium
   need chromedriver "tests drive Chromium with it" chromium-driver
   need curl "tests call an S3 server and an Ingress with it" curl
+  need /lib/systemd/systemd-journal-remote "tests write a journal for the real journalctl" systemd-journal-remote
   need_static_busybox
   [ "$(id -u)" = 0 ] || return 0
   need_node_programs

@@ -13,6 +13,7 @@ import io.trireme.serving.http.PlainTextFailures;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** The kubelet's HTTPS server. */
@@ -50,7 +51,8 @@ public final class KubeletServer implements AutoCloseable {
                         new StatusEndpoints(pods, runtime, reports, node),
                         new StatsEndpoints(reports),
                         new LogsEndpoint(pods, runtime, node.clock()),
-                        new NodeLogsEndpoint(Path.of("/var/log")),
+                        new NodeLogsEndpoint(
+                                Path.of("/var/log"), new SystemJournal(List.of("journalctl"))),
                         new StreamEndpoints(pods, runtime),
                         new PodStreams(),
                         new ImageSender(node.client(), runtime));

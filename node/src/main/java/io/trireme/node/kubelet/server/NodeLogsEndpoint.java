@@ -2,6 +2,7 @@ package io.trireme.node.kubelet.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.Splitter;
 import com.google.common.html.HtmlEscapers;
 
 import io.trireme.apiserver.ApiReply;
@@ -24,19 +25,88 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
- * {@code /logs/PATH}: the files below the node's log directory. Pods such as log shippers can write
- * there, so a symlink is followed only if its target is inside too.
+ * {@code /logs/PATH}: the files below the node's log directory, and queries for a service's log.
+ * Pods such as log shippers can write there, so a symlink is followed only if its target is inside
+ * too.
  */
-record NodeLogsEndpoint(Path directory) {
+record NodeLogsEndpoint(Path directory, SystemJournal journal) {
     private static final int CHUNK_BYTES = 32 * 1024;
     private static final int ENTRIES_MAX = 10_000;
 
-    ApiReply reply(ApiRequest request, List<String> parameters) {
-        if (request.query().has("query")) {
-            return TextReply.of(400, "log queries are not supported; request a file by its path\n");
+    ApiReply reply(ApiRequest request, List<String> parameters) throws InterruptedException {
+        if (!NodeLogQuery.isIn(request.query())) {
+            return file(request, parameters);
         }
+        try {
+            var query = NodeLogQuery.parse(request.query());
+            if (!String.join("", parameters).isEmpty()) {
+                return TextReply.of(406, "path not allowed in query mode\n");
+            }
+            return query.file().isPresent()
+                    ? file(
+                            request,
+                            Splitter.on('/').omitEmptyStrings().splitToList(query.file().get()))
+                    : services(request, query);
+        } catch (NodeLogQuery.InvalidException e) {
+            return TextReply.of(e.status, e.getMessage() + "\n");
+        }
+    }
+
+    /** Services that the journal does not know are looked for among the files. */
+    private ApiReply services(ApiRequest request, NodeLogQuery query) throws InterruptedException {
+        Set<String> known = journal.units();
+        var units =
+                query.services().stream()
+                        .flatMap(NodeLogsEndpoint::units)
+                        .filter(known::contains)
+                        .toList();
+        var inFiles =
+                query.services().stream()
+                        .filter(service -> units(service).noneMatch(known::contains))
+                        .toList();
+        return new ApiReply.Streaming(
+                200,
+                headers("text/plain"),
+                sink -> {
+                    if (!units.isEmpty()) {
+                        journal.copy(units, query.filters(), sink);
+                    }
+                    for (String service : inFiles) {
+                        if (query.filters().isEmpty()) {
+                            copyFileOf(request, service, sink);
+                        } else {
+                            sink.write(
+                                    "\noptions present and query resolved to log files for [%s]\ntry without specifying options\n"
+                                            .formatted(service)
+                                            .getBytes(UTF_8));
+                        }
+                    }
+                });
+    }
+
+    /** Tools ask for the service {@code kubelet}, which is a part of the agent. */
+    private static Stream<String> units(String service) {
+        return service.equals("kubelet")
+                ? Stream.of("kubelet.service", "trireme-agent.service")
+                : Stream.of(service, service + ".service");
+    }
+
+    private void copyFileOf(ApiRequest request, String service, BodySink sink)
+            throws IOException, InterruptedException {
+        String log = service + ".log";
+        for (var path : List.of(List.of(service), List.of(log), List.of(service, log))) {
+            if (file(request, path) instanceof ApiReply.Streaming(_, _, var content)) {
+                content.writeTo(sink);
+                return;
+            }
+        }
+        sink.write(("\nlog not found for " + service + "\n").getBytes(UTF_8));
+    }
+
+    private ApiReply file(ApiRequest request, List<String> parameters) {
         try {
             Path root = directory.toRealPath();
             Path target = root.resolve(String.join("/", parameters));
