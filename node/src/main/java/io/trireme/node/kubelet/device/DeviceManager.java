@@ -1,7 +1,9 @@
 package io.trireme.node.kubelet.device;
 
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.NodeStatus;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
 import io.trireme.client.events.EventRecorder;
 import io.trireme.node.NodeContext;
 import io.trireme.node.cri.v1.Cri;
@@ -18,6 +20,7 @@ import io.trireme.node.kubelet.runtime.RuntimeInfo;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -43,7 +46,8 @@ public final class DeviceManager implements AutoCloseable {
     private final SocketServer podResources;
 
     /**
-     * @param changed called when the available devices may have changed; must not block
+     * @param changed called when the available devices or their health may have changed; must not
+     *     block
      */
     public DeviceManager(Path root, NodeContext context, Timeouts timeouts, Runnable changed) {
         this.events = context.events();
@@ -82,6 +86,30 @@ public final class DeviceManager implements AutoCloseable {
     /** Whether a DRA driver may still have to unprepare a claim of the pod. */
     public boolean holdsClaims(Pod pod) {
         return claims.isHeldBy(pod.getMetadata().getUid());
+    }
+
+    /**
+     * Sets {@code allocatedResourcesStatus}; as in Kubernetes, not for init containers. A pod that
+     * has released its devices keeps their last health, which may explain its failure.
+     */
+    public void reportHealth(Pod pod, PodStatus status, PodStatus previous) {
+        for (var container : pod.getSpec().getContainers()) {
+            String name = container.getName();
+            var resources = new ArrayList<>(claims.healthOf(pod, container));
+            allocator.allocationsOf(pod, name).forEach(one -> resources.add(plugins.healthOf(one)));
+            if (resources.isEmpty()) {
+                findContainer(previous, name)
+                        .ifPresent(last -> resources.addAll(last.getAllocatedResourcesStatus()));
+            }
+            findContainer(status, name)
+                    .ifPresent(own -> own.setAllocatedResourcesStatus(resources));
+        }
+    }
+
+    private static Optional<ContainerStatus> findContainer(PodStatus status, String name) {
+        return status.getContainerStatuses().stream()
+                .filter(one -> one.getName().equals(name))
+                .findFirst();
     }
 
     /** Prepares a pod's devices before each new sandbox, or returns why it has to wait. */

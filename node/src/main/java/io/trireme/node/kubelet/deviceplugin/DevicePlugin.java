@@ -1,5 +1,7 @@
 package io.trireme.node.kubelet.deviceplugin;
 
+import com.google.common.collect.Maps;
+
 import io.trireme.client.retry.Backoff;
 import io.trireme.node.kubelet.deviceplugin.v1beta1.DevicePluginApi;
 import io.trireme.node.kubelet.deviceplugin.v1beta1.DevicePluginApi.Choice;
@@ -101,6 +103,16 @@ final class DevicePlugin {
         }
         byId.remove("");
         return byId;
+    }
+
+    /** Empty while the plugin is not connected. */
+    Optional<Set<String>> findUnhealthyIds() {
+        return devices.map(
+                all ->
+                        Set.copyOf(
+                                Maps.filterValues(
+                                                all, device -> !device.getHealth().equals(HEALTHY))
+                                        .keySet()));
     }
 
     boolean isConnected() {

@@ -2,6 +2,8 @@ package io.trireme.node.kubelet.deviceplugin;
 
 import io.fabric8.kubernetes.api.model.NodeStatus;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ResourceHealth;
+import io.fabric8.kubernetes.api.model.ResourceStatus;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoopGroup;
@@ -29,10 +31,12 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -60,6 +64,9 @@ public final class DevicePlugins implements AutoCloseable {
     private final Wakeup listChanged = new Wakeup();
     private final Tasks tasks = new Tasks();
     private final Map<String, Watched> byResource = new ConcurrentHashMap<>();
+
+    /** By resource, from its latest list. As in Kubernetes, it outlasts the plugin's connection. */
+    private final Map<String, Set<String>> unhealthyIds = new ConcurrentHashMap<>();
 
     /** For resources without a plugin. Only {@link #advertise} uses it. */
     private final Map<String, Deadline> capacityExpiry = new HashMap<>();
@@ -116,8 +123,12 @@ public final class DevicePlugins implements AutoCloseable {
         }
         known.add(resource);
         var plugin = new DevicePlugin(socket, timeout);
-        Thread thread =
-                tasks.start("device-plugin-" + resource, () -> plugin.watch(listChanged::signal));
+        Runnable listed =
+                () -> {
+                    plugin.findUnhealthyIds().ifPresent(ids -> unhealthyIds.put(resource, ids));
+                    listChanged.signal();
+                };
+        Thread thread = tasks.start("device-plugin-" + resource, () -> plugin.watch(listed));
         Watched replaced = byResource.put(resource, new Watched(plugin, thread));
         if (replaced != null) {
             replaced.thread().interrupt();
@@ -133,6 +144,18 @@ public final class DevicePlugins implements AutoCloseable {
 
     public List<String> healthyIds(String resource) {
         return findConnected(resource).map(DevicePlugin::healthyIds).orElse(List.of());
+    }
+
+    public ResourceStatus healthOf(DeviceAllocation allocation) {
+        Set<String> unhealthy = unhealthyIds.getOrDefault(allocation.resource(), Set.of());
+        var devices = new ArrayList<ResourceHealth>();
+        for (String id : allocation.ids()) {
+            var device = new ResourceHealth();
+            device.setResourceID(id);
+            device.setHealth(unhealthy.contains(id) ? "Unhealthy" : "Healthy");
+            devices.add(device);
+        }
+        return new ResourceStatus(allocation.resource(), devices);
     }
 
     public Optional<DevicePluginApi.Topology> findTopology(String resource, String id) {

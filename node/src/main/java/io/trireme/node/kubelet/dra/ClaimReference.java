@@ -28,15 +28,12 @@ record ClaimReference(String name, boolean generated, Map<String, List<String>> 
         var references = new ArrayList<ClaimReference>();
         for (var entry : pod.getSpec().getResourceClaims()) {
             boolean generated = entry.getResourceClaimName() == null;
-            Optional<String> name =
-                    generated
-                            ? findStatus(pod, entry)
-                                    .map(PodResourceClaimStatus::getResourceClaimName)
-                            : Optional.of(entry.getResourceClaimName());
-            name.ifPresent(
-                    claim ->
-                            references.add(
-                                    new ClaimReference(claim, generated, requests(pod, entry))));
+            findName(pod, entry)
+                    .ifPresent(
+                            claim ->
+                                    references.add(
+                                            new ClaimReference(
+                                                    claim, generated, requests(pod, entry))));
         }
         var extended = pod.getStatus().getExtendedResourceClaimStatus();
         if (extended != null) {
@@ -48,6 +45,11 @@ record ClaimReference(String name, boolean generated, Map<String, List<String>> 
             references.add(new ClaimReference(extended.getResourceClaimName(), false, requests));
         }
         return references;
+    }
+
+    static Optional<String> findName(Pod pod, PodResourceClaim entry) {
+        return Optional.ofNullable(entry.getResourceClaimName())
+                .or(() -> findStatus(pod, entry).map(PodResourceClaimStatus::getResourceClaimName));
     }
 
     static void requireAllGenerated(Pod pod) {

@@ -37,7 +37,8 @@ public final class DraDrivers implements AutoCloseable {
     private final NodeContext context;
     private final Duration timeout;
     private final Duration wipeDelay;
-    private final Runnable registered;
+    private final Runnable changed;
+    private final DraHealth health = new DraHealth();
     private final Tasks tasks = new Tasks();
     private final List<PluginHandler.Plugin> instances = new CopyOnWriteArrayList<>();
 
@@ -50,18 +51,18 @@ public final class DraDrivers implements AutoCloseable {
     /**
      * @param timeout of each call to a driver
      * @param wipeDelay the time that a driver gets for a restart
-     * @param registered must not block
+     * @param changed called when a driver registers or a device's health changes; must not block
      */
-    public DraDrivers(
-            NodeContext context, Duration timeout, Duration wipeDelay, Runnable registered) {
+    public DraDrivers(NodeContext context, Duration timeout, Duration wipeDelay, Runnable changed) {
         this.context = context;
         this.timeout = timeout;
         this.wipeDelay = wipeDelay;
-        this.registered = registered;
+        this.changed = changed;
     }
 
     public void start(PluginRegistry registry) {
         registry.addHandler("DRAPlugin", this::register);
+        tasks.start("dra-health", () -> health.publish(changed));
         var startGrace = Deadline.in(wipeDelay);
         tasks.start(
                 "resource-slices",
@@ -82,8 +83,19 @@ public final class DraDrivers implements AutoCloseable {
         }
         instances.add(plugin);
         wipes.put(plugin.name(), Deadline.in(wipeDelay));
-        registered.run();
-        return () -> instances.remove(plugin);
+        Thread watch =
+                tasks.start(
+                        "dra-health-" + plugin.name(),
+                        () -> health.watch(new DraDriver(plugin, timeout)));
+        changed.run();
+        return () -> {
+            instances.remove(plugin);
+            watch.interrupt();
+        };
+    }
+
+    DraHealth health() {
+        return health;
     }
 
     /** During a rolling update a driver has two instances; the newer one is used. */

@@ -1,6 +1,9 @@
 package io.trireme.node.kubelet.dra;
 
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.ResourceHealth;
+import io.fabric8.kubernetes.api.model.ResourceStatus;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
@@ -12,13 +15,16 @@ import io.trireme.node.kubelet.plugin.DeviceException;
 import io.trireme.node.kubelet.plugin.NamedLocks;
 import io.trireme.node.kubelet.plugin.PluginException;
 import io.trireme.node.kubelet.plugin.PodRecords;
+import io.trireme.node.kubelet.pod.ResourceLimits;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 
@@ -190,5 +196,41 @@ public final class PreparedClaims {
                 device.cdiIds().forEach(id -> CdiDevices.add(id, config));
             }
         }
+    }
+
+    /**
+     * The health of the prepared devices, for each entry of a container's {@code resources.claims}.
+     */
+    public List<ResourceStatus> healthOf(Pod pod, Container container) {
+        var statuses = new ArrayList<ResourceStatus>();
+        for (var use : ResourceLimits.requirements(container).getClaims()) {
+            String request = Objects.requireNonNullElse(use.getRequest(), "");
+            String name = "claim:" + use.getName() + (request.isEmpty() ? "" : "/" + request);
+            pod.getSpec().getResourceClaims().stream()
+                    .filter(entry -> entry.getName().equals(use.getName()))
+                    .findFirst()
+                    .flatMap(entry -> ClaimReference.findName(pod, entry))
+                    .map(claim -> healthOf(pod, claim, request))
+                    .filter(devices -> !devices.isEmpty())
+                    .ifPresent(devices -> statuses.add(new ResourceStatus(name, devices)));
+        }
+        return statuses;
+    }
+
+    private List<ResourceHealth> healthOf(Pod pod, String claim, String request) {
+        // Devices can share their first CDI ID, and the API rejects an ID that is listed twice.
+        var byId = new TreeMap<String, ResourceHealth>();
+        for (var part : records.of(pod.getMetadata().getUid())) {
+            for (var device : part.devices()) {
+                if (part.name().equals(claim) && device.belongsTo(request)) {
+                    ResourceHealth health = drivers.health().of(part.driver(), device);
+                    byId.merge(
+                            health.getResourceID(),
+                            health,
+                            (first, next) -> first.getHealth().equals("Healthy") ? next : first);
+                }
+            }
+        }
+        return List.copyOf(byId.values());
     }
 }

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A gRPC service of the kubelet on a Unix socket. Each call runs on a virtual thread. */
 public final class SocketServer implements AutoCloseable {
@@ -35,12 +36,12 @@ public final class SocketServer implements AutoCloseable {
     }
 
     /** Logs a failure and returns: a node without this service can still run most pods. */
-    public void start(BindableService service) {
+    public void start(BindableService... services) {
         try {
             // The directory's mode is the service's only access control.
             Files.setAttribute(Files.createDirectories(socket.getParent()), "unix:mode", 0750);
             Files.deleteIfExists(socket);
-            server = Optional.of(build(service).start());
+            server = Optional.of(build(services).start());
         } catch (IOException e) {
             log.atWarn()
                     .addKeyValue("socket", socket)
@@ -49,7 +50,7 @@ public final class SocketServer implements AutoCloseable {
         }
     }
 
-    private Server build(BindableService service) {
+    private Server build(BindableService... services) {
         return NettyServerBuilder.forAddress(UnixDomainSocketAddress.of(socket))
                 .channelType(NioServerDomainSocketChannel.class)
                 // A Unix socket has no such option, and Netty warns when it is set.
@@ -58,7 +59,7 @@ public final class SocketServer implements AutoCloseable {
                 .workerEventLoopGroup(eventLoops)
                 .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
                 .executor(call -> Thread.ofVirtual().name("kubelet-socket").start(call))
-                .addService(service)
+                .addServices(Stream.of(services).map(BindableService::bindService).toList())
                 .build();
     }
 

@@ -339,6 +339,7 @@ final class PodWorker {
                 new PodStatusPlan(context.nodeAddressTexts(), info.name())
                         .plan(situation, status, resizePending, context.clock().instant());
         terminating.ifPresent(cause -> cause.mark(status, previous, context.clock().instant()));
+        parts.devices().reportHealth(situation.pod(), status, previous);
         TerminationMetrics.count(context.metrics(), previous, status);
         if (wasPending && status.getPhase().equals("Running")) {
             context.metrics()

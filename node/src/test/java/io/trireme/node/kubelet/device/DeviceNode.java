@@ -1,5 +1,10 @@
 package io.trireme.node.kubelet.device;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.common.base.Joiner;
+
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.netty.channel.EventLoopGroup;
@@ -15,6 +20,7 @@ import org.awaitility.core.ConditionFactory;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -74,6 +80,34 @@ final class DeviceNode implements AutoCloseable {
                         .setMetadata(Cri.ContainerMetadata.newBuilder().setName(container))
                         .addEnvs(Cri.KeyValue.newBuilder().setKey("OWN").setValue("pod"))
                         .build());
+    }
+
+    /** Updates the pod's status until a container's devices are as expected. */
+    void awaitHealth(Pod pod, String container, String... expected) {
+        await().untilAsserted(() -> assertEquals(List.of(expected), health(pod, container)));
+    }
+
+    private List<String> health(Pod pod, String container) {
+        var own = new ContainerStatus();
+        own.setName(container);
+        var status = new PodStatus();
+        status.setContainerStatuses(List.of(own));
+        devices.reportHealth(pod, status, pod.getStatus());
+        pod.setStatus(status);
+        var lines = new ArrayList<String>();
+        for (var resource : own.getAllocatedResourcesStatus()) {
+            for (var device : resource.getResources()) {
+                lines.add(
+                        Joiner.on(' ')
+                                .skipNulls()
+                                .join(
+                                        resource.getName(),
+                                        device.getResourceID(),
+                                        device.getHealth(),
+                                        device.getMessage()));
+            }
+        }
+        return lines;
     }
 
     <T> T podResources(Function<PodResourcesListerGrpc.PodResourcesListerBlockingStub, T> method)

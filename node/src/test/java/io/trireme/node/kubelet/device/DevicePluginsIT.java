@@ -358,4 +358,20 @@ final class DevicePluginsIT {
         assertFalse(Files.exists(deep.resolve("device-plugins/kubelet.sock")));
         assertEquals("", run(pod("plain", 0)));
     }
+
+    @Test
+    void lastHealthOutlastsThePluginAndTheAllocation() throws Exception {
+        Pod pod = pod("first", 2);
+        assertEquals("ab", run(pod));
+        node.awaitHealth(pod, "app", GPU + " a Healthy", GPU + " b Healthy");
+
+        plugin.report(List.of("a", "b!", "c"));
+        awaitAdvertised(GPU, "2 of 3");
+        plugin.close();
+        awaitAdvertised(GPU, "0 of 3");
+        node.awaitHealth(pod, "app", GPU + " a Healthy", GPU + " b Unhealthy");
+
+        node.devices.release(pod);
+        node.awaitHealth(pod, "app", GPU + " a Healthy", GPU + " b Unhealthy");
+    }
 }

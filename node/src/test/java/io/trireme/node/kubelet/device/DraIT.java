@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.deviceplugin.v1beta1.DevicePluginApi.Empty;
+import io.trireme.node.kubelet.dra.v1alpha1.DraHealthApi.DeviceHealth;
 import io.trireme.node.kubelet.reference.FakeNode;
 
 import org.junit.jupiter.api.AfterEach;
@@ -239,5 +240,27 @@ final class DraIT {
         return node.api.server.stored(ResourceSlice.class).stream()
                 .map(slice -> slice.getMetadata().getName())
                 .collect(Collectors.toSet());
+    }
+
+    @Test
+    void healthLastsUntilItsTimeoutOrTheDriversExit() throws Exception {
+        Pod pod = prepared("first");
+        var lasting = DeviceHealth.newBuilder().setTimeoutSeconds(Long.MAX_VALUE);
+        node.awaitHealth(pod, "none");
+        node.awaitHealth(pod, "one", "claim:r/a test.io/gpu=a Unknown");
+
+        driver.report("ab", lasting.setState(DeviceHealth.State.HEALTHY));
+        driver.report(
+                "a", lasting.setState(DeviceHealth.State.UNHEALTHY).setMessage("é".repeat(600)));
+        node.awaitHealth(
+                pod, "one", "claim:r/a test.io/gpu=a Unhealthy " + "é".repeat(510) + "...");
+
+        driver.report("a", lasting.setTimeoutSeconds(1));
+        node.awaitHealth(
+                pod, "all", "claim:r test.io/gpu=a Unknown", "claim:r test.io/gpu=ab Healthy");
+
+        driver.server.close();
+        node.awaitHealth(
+                pod, "all", "claim:r test.io/gpu=a Unknown", "claim:r test.io/gpu=ab Unknown");
     }
 }

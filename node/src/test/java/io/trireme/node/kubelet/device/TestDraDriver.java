@@ -5,6 +5,10 @@ import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoopGroup;
 import io.trireme.node.kubelet.dra.v1.DRAPluginGrpc;
 import io.trireme.node.kubelet.dra.v1.Dra;
+import io.trireme.node.kubelet.dra.v1alpha1.DRAResourceHealthGrpc;
+import io.trireme.node.kubelet.dra.v1alpha1.DraHealthApi.DeviceHealth;
+import io.trireme.node.kubelet.dra.v1alpha1.DraHealthApi.HealthList;
+import io.trireme.node.kubelet.dra.v1alpha1.DraHealthApi.WatchRequest;
 import io.trireme.node.kubelet.plugin.PluginSocket;
 import io.trireme.node.kubelet.plugin.SocketServer;
 import io.trireme.node.kubelet.reference.FakeNode;
@@ -23,6 +27,7 @@ public final class TestDraDriver extends DRAPluginGrpc.DRAPluginImplBase impleme
     volatile String cdiKind = "test.io/gpu";
     final TestRegistrar registrar;
     final SocketServer server;
+    private volatile StreamObserver<HealthList> watcher;
 
     public TestDraDriver(Path root, EventLoopGroup loops, String name) {
         this(root, loops, name, "v1");
@@ -31,7 +36,11 @@ public final class TestDraDriver extends DRAPluginGrpc.DRAPluginImplBase impleme
     TestDraDriver(Path root, EventLoopGroup loops, String name, String version) {
         var socket = new PluginSocket(root.resolve("plugins", name + version), loops);
         server = new SocketServer(socket.path(), loops);
-        server.start(version.equals("v1") ? this : new Beta());
+        if (version.equals("v1")) {
+            server.start(this, new Health());
+        } else {
+            server.start(new Beta());
+        }
         registrar = new TestRegistrar(root, socket, "DRAPlugin", name, version + ".DRAPlugin");
     }
 
@@ -88,6 +97,19 @@ public final class TestDraDriver extends DRAPluginGrpc.DRAPluginImplBase impleme
         SocketServer.respond(
                 observer,
                 Dra.UnprepareResponse.newBuilder().putClaims(claim.getUid(), result).build());
+    }
+
+    public void report(String device, DeviceHealth.Builder health) {
+        DeviceNode.await().until(() -> watcher != null);
+        health.setId(DeviceHealth.Id.newBuilder().setPool("p").setName(device));
+        watcher.onNext(HealthList.newBuilder().addDevices(health).build());
+    }
+
+    private final class Health extends DRAResourceHealthGrpc.DRAResourceHealthImplBase {
+        @Override
+        public void nodeWatchResources(WatchRequest request, StreamObserver<HealthList> observer) {
+            watcher = observer;
+        }
     }
 
     private final class Beta

@@ -27,6 +27,7 @@ import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.KubeletPolicy;
 import io.trireme.node.kubelet.device.TestDevicePlugin;
 import io.trireme.node.kubelet.device.TestDraDriver;
+import io.trireme.node.kubelet.dra.v1alpha1.DraHealthApi.DeviceHealth;
 import io.trireme.node.kubelet.eviction.EvictionConfig;
 import io.trireme.node.kubelet.image.ImageGcConfig;
 import io.trireme.node.kubelet.pod.NodeState;
@@ -610,6 +611,18 @@ final class PodWorkersTest {
             awaitPod("web", PodStates::ready);
             assertEquals("/dev/a", runtime.created.getFirst().getDevices(0).getHostPath());
             assertEquals("test.io/gpu=a", runtime.created.getFirst().getCdiDevices(0).getName());
+
+            driver.report(
+                    "a", DeviceHealth.newBuilder().setMessage("too hot").setTimeoutSeconds(3600));
+            awaitPod(
+                    "web",
+                    one ->
+                            one.getStatus()
+                                    .getContainerStatuses()
+                                    .getFirst()
+                                    .getAllocatedResourcesStatus()
+                                    .toString()
+                                    .contains("too hot"));
 
             driver.error = "busy";
             assertTrue(
