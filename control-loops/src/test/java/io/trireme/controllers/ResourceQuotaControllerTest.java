@@ -25,6 +25,8 @@ import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.RequiredInformers;
 import io.trireme.client.informer.SharedInformers;
 import io.trireme.controllers.cache.MetadataCaches;
+import io.trireme.controllers.device.DeviceClass;
+import io.trireme.controllers.device.TestDevices;
 import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.resourcequota.ResourceQuotaLoop;
 
@@ -77,6 +79,25 @@ class ResourceQuotaControllerTest {
                                             .build());
 
             eventually(() -> assertEquals("{configmaps=2, pods=0, requests.cpu=0}", used()));
+        }
+    }
+
+    @Test
+    void claimsAddToPodsWhileTheirClassNamesTheResource() throws InterruptedException {
+        cluster.server.add(namespace("shop"));
+        Pod pod = podOn(FakeCluster.NODE, "p", 0);
+        pod.getSpec().setOverhead(Map.of("d.io/gpu", new Quantity("2")));
+        cluster.server.add(pod);
+        cluster.server.add(
+                TestDevices.claim("c", TestDevices.ONE_GPU.replace("gpu", "gpu, count: 3")));
+        cluster.server.add(TestDevices.gpuClass("extendedResourceName: d.io/gpu"));
+        cluster.server.add(quota(Map.of("requests.d.io/gpu", "9")));
+        try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
+            eventually(() -> assertEquals("{requests.d.io/gpu=5}", used()));
+
+            cluster.client.resource(DeviceClass.class).delete("", "gpu", DeleteOptions.DEFAULT);
+
+            eventually(() -> assertEquals("{requests.d.io/gpu=2}", used()));
         }
     }
 

@@ -21,7 +21,8 @@ import java.util.TreeSet;
 record PodUsage() implements Usage {
     private static final String COUNT = "count/pods";
     private static final String PODS = "pods";
-    private static final String REQUESTS = "requests.";
+    static final String REQUESTS = "requests.";
+    static final String DEVICE_CLASS = "deviceclass.resource.kubernetes.io/";
     private static final String LIMITS = "limits.";
     private static final String HUGE_PAGES = "hugepages-";
     private static final List<String> COMPUTE = List.of("cpu", "memory", "ephemeral-storage");
@@ -65,12 +66,16 @@ record PodUsage() implements Usage {
         return NAMES.contains(name)
                 || name.startsWith(HUGE_PAGES)
                 || name.startsWith(REQUESTS + HUGE_PAGES)
-                || (name.startsWith(REQUESTS) && isExtended(name.substring(REQUESTS.length())));
+                || isExtendedRequest(name);
+    }
+
+    static boolean isExtendedRequest(String name) {
+        return name.startsWith(REQUESTS) && isExtended(name.substring(REQUESTS.length()));
     }
 
     /** A resource that a vendor names, or the implicit one of a DeviceClass. */
     private static boolean isExtended(String name) {
-        return name.startsWith("deviceclass.resource.kubernetes.io/")
+        return name.startsWith(DEVICE_CLASS)
                 || (name.indexOf('/') > 0
                         && !name.contains("kubernetes.io/")
                         && !name.startsWith(REQUESTS));

@@ -20,7 +20,8 @@ import java.util.TreeSet;
 
 /**
  * What a namespace uses of a quota, counted anew from all its objects. What one object uses stays
- * the same as long as neither it nor the quota's spec changes, unless it is being deleted.
+ * the same as long as neither it nor the quota's spec changes, unless it is being deleted or {@link
+ * #dependsOnRelated}.
  */
 public final class Recount {
     private static final String COUNT = "count/";
@@ -37,19 +38,25 @@ public final class Recount {
                     new GroupResource("", "resourcequotas"),
                     new GroupResource("resource.k8s.io", "resourceclaims"));
 
+    private final RelatedObjects related;
     private final Set<String> limits;
     private final List<Scope> scopes;
     private final SortedMap<String, Quantity> usedBefore;
 
     private Recount(
-            Set<String> limits, List<Scope> scopes, SortedMap<String, Quantity> usedBefore) {
+            RelatedObjects related,
+            Set<String> limits,
+            List<Scope> scopes,
+            SortedMap<String, Quantity> usedBefore) {
+        this.related = related;
         this.limits = limits;
         this.scopes = scopes;
         this.usedBefore = usedBefore;
     }
 
-    public static Recount of(ObjectNode quota) {
+    public static Recount of(ObjectNode quota, RelatedObjects related) {
         return new Recount(
+                related,
                 ContainerAmounts.of(Fields.at(quota, "spec", "hard")).keySet(),
                 Scope.of(quota),
                 ContainerAmounts.of(Fields.at(quota, "status", "used")));
@@ -90,13 +97,19 @@ public final class Recount {
                 .isPresent();
     }
 
+    /** Whether the use of a resource's objects can change while they stay the same. */
+    public boolean dependsOnRelated(GroupResource resource) {
+        return usage(resource) instanceof DeviceClaimUsage
+                && limits.stream().anyMatch(PodUsage::isExtendedRequest);
+    }
+
     /** What an object uses of the limits; nothing if it is out of the quota's scopes. */
     public SortedMap<String, Quantity> use(GroupResource resource, ObjectNode object, Instant now) {
         var usage = usage(resource);
         if (!scopes.stream().allMatch(scope -> usage.inScope(object, scope))) {
             return new TreeMap<>();
         }
-        var own = new TreeMap<>(usage.of(object, now));
+        var own = new TreeMap<>(usage.among(related).of(object, now));
         own.keySet().retainAll(limits);
         return own;
     }
@@ -111,21 +124,23 @@ public final class Recount {
             Map<GroupResource, List<SortedMap<String, Quantity>>> uses) {
         var used = new TreeMap<>(usedBefore);
         used.keySet().retainAll(limits);
+        // Pods and claims add to the same limit for an extended resource.
+        var sums = new TreeMap<String, Quantity>();
         uses.forEach(
                 (resource, all) -> {
                     var usage = usage(resource);
-                    var sums = new TreeMap<String, Quantity>();
+
                     limits.stream()
                             .filter(usage::counts)
-                            .forEach(limit -> sums.put(limit, Quantity.ZERO));
+                            .forEach(limit -> sums.putIfAbsent(limit, Quantity.ZERO));
                     all.forEach(
                             one ->
                                     one.forEach(
                                             (name, amount) ->
                                                     sums.computeIfPresent(
                                                             name, (_, sum) -> sum.add(amount))));
-                    used.putAll(sums);
                 });
+        used.putAll(sums);
         return used;
     }
 

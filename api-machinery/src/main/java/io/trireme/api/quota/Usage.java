@@ -19,9 +19,15 @@ public interface Usage {
             case "pods" -> Optional.of(new PodUsage());
             case "services" -> Optional.of(new ServiceUsage());
             case "persistentvolumeclaims" -> Optional.of(new VolumeClaimUsage());
-            case "resourceclaims.resource.k8s.io" -> Optional.of(new DeviceClaimUsage());
+            case "resourceclaims.resource.k8s.io" ->
+                    Optional.of(new DeviceClaimUsage(RelatedObjects.NONE));
             case String _ -> Optional.of(new ObjectCount(resource));
         };
+    }
+
+    /** This usage in a namespace with these objects. */
+    default Usage among(RelatedObjects related) {
+        return this;
     }
 
     /** Whether a change may use more; else only a new object does. */

@@ -40,7 +40,7 @@ final class RecountTest {
     }
 
     private static String used(ObjectNode quota, Map<GroupResource, List<ObjectNode>> objects) {
-        var recount = Recount.of(quota);
+        var recount = Recount.of(quota, RelatedObjects.NONE);
         var uses = new LinkedHashMap<GroupResource, List<SortedMap<String, Quantity>>>();
         objects.forEach(
                 (resource, all) ->
@@ -58,7 +58,7 @@ final class RecountTest {
                     pods                                             | pods
                     requests.cpu                                     | pods
                     hugepages-2Mi                                    | pods
-                    requests.example.com/gpu                         | pods
+                    requests.example.com/gpu                         | pods resourceclaims.resource.k8s.io
                     requests.storage                                 | persistentvolumeclaims
                     gold.storageclass.storage.k8s.io/requests.storage| persistentvolumeclaims
                     services.nodeports                               | services

@@ -155,6 +155,8 @@ final class UsageTest {
         assertEquals(
                 "big.deviceclass.resource.k8s.io/devices=34"
                         + " count/resourceclaims.resource.k8s.io=1"
+                        + " requests.deviceclass.resource.kubernetes.io/big=34"
+                        + " requests.deviceclass.resource.kubernetes.io/small=3"
                         + " small.deviceclass.resource.k8s.io/devices=3",
                 amounts(
                         usage("resource.k8s.io", "resourceclaims"),

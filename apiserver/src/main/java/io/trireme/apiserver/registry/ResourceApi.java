@@ -171,7 +171,12 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
         lookup = new ResourceLookup(served, storage, listing);
         var guard = new WriteGuard(authorizer, listing, served);
         var quotas =
-                new Quotas(served.find(CORE, "resourcequotas").orElseThrow(), storage, ownership);
+                new Quotas(
+                        served.find(CORE, "resourcequotas").orElseThrow(),
+                        storage,
+                        ownership,
+                        reader,
+                        live);
         var creation =
                 new Creation(
                         storage,

@@ -189,4 +189,44 @@ final class QuotasTest {
                 "configmaps \"a\" is forbidden: status unknown for quota: q, resources: configmaps",
                 configMap(server(), "a").text("/message"));
     }
+
+    private TestRegistry.Answer post(String target, String body) throws InterruptedException {
+        var answer = server().call("POST", target, AdmissionFixture.json(body));
+        server().catchUp();
+        return answer;
+    }
+
+    private TestRegistry.Answer claimTwoGpus(String name, String metadata)
+            throws InterruptedException {
+        return post(
+                "/apis/resource.k8s.io/v1/namespaces/default/resourceclaims",
+                "{'metadata': {'name': '%s' %s}, 'spec': {'devices': {'requests': [{'name': 'r', 'exactly': {'deviceClassName': 'gpu', 'count': 2}}]}}}"
+                        .formatted(name, metadata));
+    }
+
+    @Test
+    void claimsCountForTheExtendedResourceExceptThePodsOwn() throws InterruptedException {
+        quota("q", "{\"requests.d.io/gpu\":\"4\"}", "{\"requests.d.io/gpu\":\"0\"}");
+        post(NAMESPACE + "/serviceaccounts", "{'metadata': {'name': 'default'}}");
+        post(
+                "/apis/resource.k8s.io/v1/deviceclasses",
+                "{'metadata': {'name': 'gpu'}, 'spec': {'extendedResourceName': 'd.io/gpu'}}");
+        var pod =
+                post(
+                        NAMESPACE + "/pods",
+                        "{'metadata': {'name': 'p'}, 'spec': {'containers': [{'name': 'c', 'image': 'i', 'resources': {'limits': {'d.io/gpu': '2'}}}]}}");
+        String owned =
+                """
+                , 'annotations': {'resource.kubernetes.io/extended-resource-claim': 'true'}, 'ownerReferences':
+                [{'apiVersion': 'v1', 'kind': 'Pod', 'name': 'p', 'uid': '%s', 'controller': true}]
+                """
+                        .formatted(pod.text("/metadata/uid"));
+
+        assertEquals(201, claimTwoGpus("plain", "").status());
+        assertEquals(201, claimTwoGpus("first", owned).status());
+        AdmissionFixture.assertDenied(
+                403,
+                "used: requests.d.io/gpu=4, limited: requests.d.io/gpu=4",
+                claimTwoGpus("second", owned));
+    }
 }

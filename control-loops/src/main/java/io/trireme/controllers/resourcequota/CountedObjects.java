@@ -2,6 +2,8 @@ package io.trireme.controllers.resourcequota;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Suppliers;
+
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ResourceQuota;
@@ -9,10 +11,12 @@ import io.fabric8.kubernetes.api.model.ResourceQuotaSpec;
 import io.trireme.api.GroupResource;
 import io.trireme.api.quantity.Quantity;
 import io.trireme.api.quota.Recount;
+import io.trireme.api.quota.RelatedObjects;
 import io.trireme.client.ListOptions;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.Informer;
 import io.trireme.controllers.cache.MetadataCaches;
+import io.trireme.controllers.device.DeviceClass;
 
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -94,7 +98,7 @@ final class CountedObjects {
                 Map<ObjectKey, Use> read =
                         read(
                                 cache.listNamespace(namespace),
-                                sameSpec
+                                sameSpec && !recount.dependsOnRelated(resource)
                                         ? before.uses().getOrDefault(resource, Map.of())
                                         : Map.of(),
                                 object -> recount.use(resource, reader.apply(object), now));
@@ -129,6 +133,20 @@ final class CountedObjects {
             read.put(key, known);
         }
         return read;
+    }
+
+    /** For one count. */
+    RelatedObjects related(String namespace, Informer<DeviceClass> classes) {
+        var claims = whole.get(QuotaWaker.CLAIMS);
+        return new RelatedObjects(
+                name -> classes.find(new ObjectKey("", name)).map(reader),
+                name -> whole.get(QuotaWaker.PODS).find(new ObjectKey(namespace, name)).map(reader),
+                Suppliers.memoize(
+                        () -> claims.listNamespace(namespace).stream().map(reader).toList()));
+    }
+
+    boolean hasClaims(String namespace) {
+        return !whole.get(QuotaWaker.CLAIMS).listNamespace(namespace).isEmpty();
     }
 
     /** Drops what is known for a quota that is gone. */

@@ -11,6 +11,7 @@ import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.queue.WorkQueue;
+import io.trireme.controllers.device.DeviceClass;
 import io.trireme.controllers.loop.Handlers;
 
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.util.Set;
 /** Puts quotas on the queue when they, or what they count, have changed. */
 record QuotaWaker(WorkQueue<ObjectKey> queue, Informer<ResourceQuota> quotas) {
     static final GroupResource PODS = new GroupResource("", "pods");
+    static final GroupResource CLAIMS = new GroupResource("resource.k8s.io", "resourceclaims");
 
     /** Many changes are counted together: a count adds up all objects of a namespace. */
     private static final Duration BATCH = Duration.ofMillis(100);
@@ -64,6 +66,17 @@ record QuotaWaker(WorkQueue<ObjectKey> queue, Informer<ResourceQuota> quotas) {
                     }
                 },
                 _ -> {});
+    }
+
+    /** A class names the extended resource that its claims count for. */
+    EventHandler<DeviceClass> ofClasses() {
+        return Handlers.of(_ -> wakeForClaims(), (_, _) -> wakeForClaims(), _ -> wakeForClaims());
+    }
+
+    private void wakeForClaims() {
+        quotas.list().stream()
+                .filter(quota -> Recount.counts(limits(quota), CLAIMS))
+                .forEach(this::addLater);
     }
 
     private void wake(GroupResource resource, HasMetadata object) {

@@ -21,6 +21,7 @@ import io.trireme.client.informer.RequiredInformers;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.client.queue.WorkQueue;
 import io.trireme.controllers.cache.MetadataCaches;
+import io.trireme.controllers.device.DeviceClass;
 import io.trireme.controllers.device.ResourceClaim;
 import io.trireme.controllers.loop.ControlLoop;
 import io.trireme.controllers.loop.LeaderTerm;
@@ -49,6 +50,7 @@ public final class ResourceQuotaLoop {
     private static final Duration LAG_MAX = Duration.ofMillis(500);
 
     private final Informer<ResourceQuota> cache;
+    private final Informer<DeviceClass> classes;
     private final CountedObjects objects;
     private final OwnWrites<ResourceQuota> writes;
     private final LeaderTerm term;
@@ -56,10 +58,12 @@ public final class ResourceQuotaLoop {
 
     private ResourceQuotaLoop(
             Informer<ResourceQuota> cache,
+            Informer<DeviceClass> classes,
             CountedObjects objects,
             OwnWrites<ResourceQuota> writes,
             LeaderTerm term) {
         this.cache = cache;
+        this.classes = classes;
         this.objects = objects;
         this.writes = writes;
         this.term = term;
@@ -79,6 +83,8 @@ public final class ResourceQuotaLoop {
         var waker = new QuotaWaker(queue, quotas);
         quotas.addHandler(waker.ofQuotas());
         pods.addHandler(waker.ofEndings());
+        var classes = informers.optional(ResourceType.of(DeviceClass.class));
+        classes.addHandler(waker.ofClasses());
         Map<GroupResource, Informer<? extends HasMetadata>> whole =
                 whole(pods, services, informers);
         whole.forEach((resource, cache) -> hear(waker, resource, cache));
@@ -93,7 +99,7 @@ public final class ResourceQuotaLoop {
                     var objects =
                             new CountedObjects(
                                     whole, metadata, one -> (ObjectNode) ObjectCodec.toTree(one));
-                    return new ResourceQuotaLoop(quotas, objects, writes, term)::reconcile;
+                    return new ResourceQuotaLoop(quotas, classes, objects, writes, term)::reconcile;
                 });
     }
 
@@ -111,7 +117,7 @@ public final class ResourceQuotaLoop {
                 new GroupResource("", "persistentvolumeclaims"),
                 informers.informer(PersistentVolumeClaim.class));
         whole.put(
-                new GroupResource("resource.k8s.io", "resourceclaims"),
+                QuotaWaker.CLAIMS,
                 // Servers before Kubernetes 1.34 have none.
                 informers.optional(ResourceType.of(ResourceClaim.class)));
         return whole;
@@ -132,6 +138,12 @@ public final class ResourceQuotaLoop {
     private Optional<Duration> recount(ObjectKey key, ResourceQuota quota)
             throws InterruptedException {
         Set<GroupResource> resources = Recount.resources(QuotaWaker.limits(quota));
+        if (resources.contains(QuotaWaker.CLAIMS)
+                && !classes.hasSynced()
+                && objects.hasClaims(key.namespace())) {
+            // Without their classes, claims would seem to use no extended resource.
+            return Optional.of(LAG_MAX);
+        }
         Count count = count(quota, resources);
         if (count.isLower(quota)) {
             if (!objects.awaitCharged(quota, resources, LAG_MAX)) {
@@ -169,7 +181,10 @@ public final class ResourceQuotaLoop {
     }
 
     private Count count(ResourceQuota quota, Set<GroupResource> resources) {
-        var recount = Recount.of((ObjectNode) ObjectCodec.toTree(quota));
+        var recount =
+                Recount.of(
+                        (ObjectNode) ObjectCodec.toTree(quota),
+                        objects.related(quota.getMetadata().getNamespace(), classes));
         var uses = objects.uses(quota, recount, resources, term.clock().instant());
         var used = new LinkedHashMap<String, Quantity>();
         recount.used(uses)

@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceQuota;
 import io.fabric8.kubernetes.api.model.ResourceQuotaBuilder;
 import io.trireme.api.quota.Recount;
+import io.trireme.api.quota.RelatedObjects;
 import io.trireme.client.ApiClient;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.SharedInformers;
@@ -82,7 +83,7 @@ class CountedObjectsTest {
     }
 
     private String used(ResourceQuota quota) {
-        var recount = Recount.of((ObjectNode) ObjectCodec.toTree(quota));
+        var recount = Recount.of((ObjectNode) ObjectCodec.toTree(quota), RelatedObjects.NONE);
         var now = InstantSource.system().instant();
         return recount.used(objects.uses(quota, recount, Set.of(QuotaWaker.PODS), now)).toString();
     }

@@ -4,7 +4,10 @@ import io.trireme.api.GroupResource;
 import io.trireme.api.quota.QuotaPlan;
 import io.trireme.api.quota.QuotaPlan.Charge;
 import io.trireme.api.quota.QuotaPlan.Outcome;
+import io.trireme.api.quota.RelatedObjects;
 import io.trireme.api.quota.Usage;
+import io.trireme.apiserver.ObjectReader;
+import io.trireme.apiserver.registry.admission.LiveReader;
 import io.trireme.apiserver.registry.cache.CachedObject;
 import io.trireme.apiserver.registry.object.Attached;
 import io.trireme.apiserver.registry.object.Failures;
@@ -36,16 +39,30 @@ import java.util.stream.IntStream;
  */
 public final class Quotas {
     private static final int LOCKS = 64;
+    private static final GroupResource PODS = new GroupResource("", "pods");
+    private static final GroupResource CLAIMS =
+            new GroupResource("resource.k8s.io", "resourceclaims");
+    private static final GroupResource CLASSES =
+            new GroupResource("resource.k8s.io", "deviceclasses");
 
     private final Resource quotas;
     private final ObjectStorage storage;
     private final Ownership ownership;
+    private final ObjectReader cached;
+    private final LiveReader stored;
 
     /** Writers of one server take turns, by namespace, rather than spoil each other's condition. */
     private final List<ReentrantLock> locks =
             IntStream.range(0, LOCKS).mapToObj(_ -> new ReentrantLock()).toList();
 
-    public Quotas(Resource quotas, ObjectStorage storage, Ownership ownership) {
+    public Quotas(
+            Resource quotas,
+            ObjectStorage storage,
+            Ownership ownership,
+            ObjectReader cached,
+            LiveReader stored) {
+        this.cached = cached;
+        this.stored = stored;
         this.quotas = quotas;
         this.storage = storage;
         this.ownership = ownership;
@@ -91,7 +108,7 @@ public final class Quotas {
         if (live.isEmpty()) {
             return before.isPresent() ? Attached.NOTHING : none(range);
         }
-        var usage = counted.get();
+        var usage = counted.get().among(related(context.namespace()));
         var outcome =
                 context.subresource().equals("status")
                         ? QuotaPlan.ofStatus(live, usage, object, before)
@@ -103,6 +120,18 @@ public final class Quotas {
             case Outcome.Allowed(var charges) ->
                     context.dryRun() ? Attached.NOTHING : attached(context, charges);
         };
+    }
+
+    private RelatedObjects related(String namespace) {
+        return new RelatedObjects(
+                name -> find(CLASSES, "", name),
+                name -> find(PODS, namespace, name),
+                () -> cached.list(CLAIMS, namespace));
+    }
+
+    private Optional<ObjectNode> find(GroupResource resource, String namespace, String name) {
+        return cached.find(resource, namespace, name)
+                .or(() -> stored.read(resource, namespace, name));
     }
 
     private static GroupResource resource(WriteContext context) {
