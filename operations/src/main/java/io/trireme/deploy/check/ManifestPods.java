@@ -1,6 +1,7 @@
 package io.trireme.deploy.check;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.SecurityContextBuilder;
 import io.fabric8.kubernetes.api.model.Service;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.json.ObjectCodec;
@@ -23,6 +24,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class ManifestPods implements CheckPods {
     private static final String NAMESPACE = "kube-system";
+    private static final long NOBODY = 65534;
 
     private final Path directory;
     private final ContainerRuntime runtime;
@@ -53,6 +55,7 @@ final class ManifestPods implements CheckPods {
         Path file = directory.resolve("trireme-check-" + metadata.getName() + ".json");
         metadata.setName(runName + "-" + metadata.getName());
         metadata.setNamespace(NAMESPACE);
+        restrict(pod);
         lock.lock();
         try {
             if (closed) {
@@ -64,6 +67,25 @@ final class ManifestPods implements CheckPods {
             lock.unlock();
         }
         return new ObjectKey(NAMESPACE, metadata.getName() + "-" + pod.getSpec().getNodeName());
+    }
+
+    /**
+     * A worker cannot label a namespace, so its mirror pods must pass any default of Pod Security.
+     */
+    static void restrict(Pod pod) {
+        var context =
+                new SecurityContextBuilder()
+                        .withRunAsNonRoot(true)
+                        .withRunAsUser(NOBODY)
+                        .withAllowPrivilegeEscalation(false)
+                        .withNewCapabilities()
+                        .withDrop("ALL")
+                        .endCapabilities()
+                        .withNewSeccompProfile()
+                        .withType("RuntimeDefault")
+                        .endSeccompProfile()
+                        .build();
+        pod.getSpec().getContainers().forEach(container -> container.setSecurityContext(context));
     }
 
     @Override
