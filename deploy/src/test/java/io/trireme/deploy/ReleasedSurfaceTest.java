@@ -1,5 +1,10 @@
 package io.trireme.deploy;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.trireme.deploy.config.ConfigKeys;
+
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -37,5 +42,15 @@ final class ReleasedSurfaceTest {
     @EnumSource
     void mavenCoordinatesRemain(Released release) throws IOException {
         release.assertKept("artifacts.txt", Surface.artifacts(Path.of("..")));
+    }
+
+    @Test
+    void settingsThatTheFirstReleaseWithConfigSetLacksAreListed() throws IOException {
+        var added = ConfigKeys.all();
+        added.removeIf(key -> !ConfigKeys.isSettable(key));
+        Files.readAllLines(Path.of("src/test/resources/released/0.3.0/keys.txt"))
+                .forEach(added::remove);
+
+        assertEquals(added, ConfigKeys.ADDED_SETTINGS);
     }
 }

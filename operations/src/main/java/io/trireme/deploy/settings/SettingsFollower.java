@@ -3,6 +3,7 @@ package io.trireme.deploy.settings;
 import io.trireme.api.io.Durable;
 import io.trireme.deploy.config.ClusterSettings;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ConfigKeys;
 import io.trireme.deploy.config.ConfigSource;
 import io.trireme.deploy.config.SettingValue;
 import io.trireme.deploy.config.SettingsCopy;
@@ -214,7 +215,12 @@ public final class SettingsFollower implements AutoCloseable {
 
     public SettingsReport report() {
         var configured = new TreeMap<>(own.values());
-        configured.values().removeIf(value -> value.source().equals(SettingValue.DEFAULT));
+        configured
+                .entrySet()
+                .removeIf(
+                        one ->
+                                one.getValue().source().equals(SettingValue.DEFAULT)
+                                        && !ConfigKeys.ADDED_SETTINGS.contains(one.getKey()));
         List<String> waiting = own.awaitingRestart();
         return new SettingsReport(
                 configured,

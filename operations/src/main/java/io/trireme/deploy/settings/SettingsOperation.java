@@ -99,6 +99,11 @@ public record SettingsOperation(SettingsFollower follower, Reports reports, Inst
                                 + " is down, is starting or runs an older build; a change of settings needs every server");
             }
             for (String key : change.set().keySet()) {
+                if (!view.knows(server, key)) {
+                    throw new RejectedException(
+                            "%s runs a release that would ignore %s; upgrade all servers first"
+                                    .formatted(server, key));
+                }
                 if (view.value(server, key).source().equals(SettingValue.COMMAND_LINE)) {
                     throw new RejectedException(
                             "%s has --%s on its command line, which overrides a cluster setting; remove it there first"

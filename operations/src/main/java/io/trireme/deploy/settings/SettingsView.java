@@ -115,6 +115,10 @@ public record SettingsView(
         return value == null ? SettingValue.ofDefault(own.get(key).preset()) : value;
     }
 
+    boolean knows(String server, String key) {
+        return !ConfigKeys.ADDED_SETTINGS.contains(key) || report(server).values().containsKey(key);
+    }
+
     boolean isEverywhere(String key, SettingValue value) {
         return variants(key).equals(List.of(value.canonical()));
     }

@@ -302,4 +302,22 @@ final class SettingsOperationTest {
                         "pod-network cannot change from routes to wireguard: running pods"),
                 refusal);
     }
+
+    @Test
+    void keyThatAnOlderServerWouldIgnoreIsRejected() throws Exception {
+        var change = SettingsChange.setting(List.of("enable-admission-plugins=AlwaysPullImages"));
+        var mixed = reports();
+        mixed.put("b", Optional.of(new SettingsReport(new TreeMap<>(), "")));
+        var operation =
+                new SettingsOperation(
+                        servers.get("a").follower, () -> mixed, InstantSource.system());
+
+        var e =
+                assertThrows(
+                        RejectedException.class,
+                        () -> operation.plan(change.parameters(), OperationSimulation.cluster()));
+
+        assertTrue(e.getMessage().startsWith("b runs a release that would ignore"), e::getMessage);
+        assertFalse(submit(change).steps().isEmpty());
+    }
 }

@@ -2,6 +2,7 @@ package io.trireme.deploy.config;
 
 import java.util.Collections;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -27,6 +28,19 @@ public final class ConfigKeys {
     private record Key(Scope scope, String reason) {}
 
     private static final SortedMap<String, Key> KEYS = classify();
+
+    /**
+     * The cluster settings that release 0.3.0 lacks and would ignore. A server reports these even
+     * with their default, to show that it knows them.
+     */
+    public static final Set<String> ADDED_SETTINGS =
+            Set.of(
+                    AdmissionSettings.FILE,
+                    AdmissionSettings.PLUGINS,
+                    CertificateNames.KEY,
+                    "archive-upload-interval",
+                    "node-fence",
+                    "pod-network");
 
     private ConfigKeys() {}
 
