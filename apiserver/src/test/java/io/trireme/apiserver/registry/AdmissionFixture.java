@@ -10,6 +10,7 @@ import io.trireme.apiserver.audit.AuditConfig;
 import io.trireme.apiserver.audit.Auditor;
 import io.trireme.apiserver.metrics.LabelledMetrics;
 import io.trireme.apiserver.registry.TestRegistry.Answer;
+import io.trireme.apiserver.registry.admission.AdmissionConfig;
 import io.trireme.store.memory.InMemoryStore;
 
 import java.io.IOException;
@@ -26,10 +27,20 @@ final class AdmissionFixture implements AutoCloseable {
     static final String DEFAULT = "/api/v1/namespaces/default/";
     static final String REGISTRATION = "/apis/admissionregistration.k8s.io/v1/";
 
-    final TestRegistry registry =
-            TestRegistry.over(
-                    new InMemoryStore(),
-                    RegistryConfig.defaults().withTokens(TestRegistry.issuer()));
+    final TestRegistry registry;
+
+    AdmissionFixture() {
+        this(new InMemoryStore(), AdmissionConfig.DEFAULT);
+    }
+
+    AdmissionFixture(InMemoryStore store, AdmissionConfig admission) {
+        registry =
+                TestRegistry.over(
+                        store,
+                        RegistryConfig.defaults()
+                                .withTokens(TestRegistry.issuer())
+                                .withAdmission(admission));
+    }
 
     /** JSON in which {@code '} stands for a double quote and {@code `} for a single one. */
     static String json(String text) {

@@ -11,6 +11,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.io.KubeconfigContext;
 import io.trireme.apiserver.authorization.AuthorizationConfig;
+import io.trireme.apiserver.registry.admission.AdmissionConfigFile;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ClusterSettings;
 import io.trireme.deploy.config.ConfigException;
@@ -357,5 +358,24 @@ final class ClusterSettingsTest {
         assertEquals(
                 key.startsWith("encryption") ? 2 : 1,
                 plan.steps().stream().filter(Step::irreversible).count());
+    }
+
+    @Test
+    void admissionConfigurationTravelsWithItsPluginsFile() throws IOException {
+        Path plugin =
+                write(
+                        "pods.yaml",
+                        "\uFEFFapiVersion: pod-security.admission.config.k8s.io/v1\r\nkind: PodSecurityConfiguration\r\ndefaults: {enforce: baseline}\r\n");
+        Path file =
+                write(
+                        "admission.yaml",
+                        "{apiVersion: apiserver.config.k8s.io/v1, kind: AdmissionConfiguration, plugins: [{name: PodSecurity, path: pods.yaml}]}");
+        var original = AdmissionConfigFile.read(file);
+
+        Path own = set("admission-control-config-file=" + file).admission().file().orElseThrow();
+        Files.delete(plugin);
+
+        assertEquals("baseline:latest", original.enforce().toString());
+        assertEquals(original, AdmissionConfigFile.read(own));
     }
 }
