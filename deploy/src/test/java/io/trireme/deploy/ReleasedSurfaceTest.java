@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.TreeSet;
 
 /** Every name that a release offered still exists. */
 final class ReleasedSurfaceTest {
@@ -46,7 +47,7 @@ final class ReleasedSurfaceTest {
 
     @Test
     void settingsThatTheFirstReleaseWithConfigSetLacksAreListed() throws IOException {
-        var added = ConfigKeys.all();
+        var added = new TreeSet<>(ConfigKeys.all());
         added.removeIf(key -> !ConfigKeys.isSettable(key));
         Files.readAllLines(Path.of("src/test/resources/released/0.3.0/keys.txt"))
                 .forEach(added::remove);
