@@ -1,6 +1,5 @@
 package io.trireme.deploy.importing;
 
-import io.trireme.apiserver.registry.admission.AdmissionConfig;
 import io.trireme.deploy.config.AdmissionSettings;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigKeys;
@@ -116,7 +115,7 @@ final class FlagTransfer {
                         .filter(name -> !name.isEmpty())
                         .distinct()
                         .toList()) {
-            if (!AdmissionConfig.supports(plugin)) {
+            if (!AdmissionSettings.supports(plugin)) {
                 findings.lost.add("admission plugins that Trireme does not have", plugin);
             } else if (!givenKeys.contains(AdmissionSettings.PLUGINS)) {
                 server.merge(
