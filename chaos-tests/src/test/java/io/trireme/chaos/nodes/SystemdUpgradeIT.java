@@ -157,7 +157,7 @@ final class SystemdUpgradeIT {
         assertEnds(78, "is cut off or altered", apply(variants.cutOff(), "--yes"));
         assertEnds(
                 78,
-                "and the package is for riscv64",
+                "with a .deb for riscv64: machine-1 needs a .deb for",
                 apply(variants.forAnotherArchitecture(), "--yes"));
         assertEnds(0, "install the package on machine-3", apply(variants.deb(), "--dry-run"));
         succeed(SECOND, "touch /etc/trireme/no-remote-upgrade");

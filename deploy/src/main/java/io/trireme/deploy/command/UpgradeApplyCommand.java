@@ -3,6 +3,7 @@ package io.trireme.deploy.command;
 import com.google.common.base.Throwables;
 
 import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.check.FailoverCheck;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.upgrade.MachineFacts;
@@ -21,14 +22,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 
-/** Verifies a package, hands it to the servers, and starts the upgrade. */
+/** Verifies the packages, hands them to the servers, and starts the upgrade. */
 @Command(
         name = "apply",
         description = {
@@ -48,15 +49,17 @@ final class UpgradeApplyCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "PACKAGE",
+            arity = "1..*",
             description =
-                    "a .deb, .rpm or .tar.gz; for a local cluster also a directory with a build")
-    private Path source;
+                    "a .deb, .rpm or .tar.gz for each architecture and format that the machines have; for a local cluster also a directory with a build")
+    private List<Path> sources;
 
     @Option(
             names = "--sha256",
             paramLabel = "DIGEST",
-            description = "the digest that the package must have")
-    private Optional<String> sha256 = Optional.empty();
+            description =
+                    "the digest that the package must have; repeat it for each package, in their order")
+    private List<String> sha256 = new ArrayList<>();
 
     @Option(names = "--skip-check", description = "do not run `trireme check` on each machine")
     private boolean skipCheck;
@@ -75,25 +78,39 @@ final class UpgradeApplyCommand implements Callable<Integer> {
                 || rollbackAfter.compareTo(ROLLBACK_MAX) > 0) {
             throw new ConfigException("--rollback-after must be from 15s to 1h");
         }
-        if (!Files.isDirectory(source)) {
-            return apply(source, PackageInfo.verify(source, sha256));
+        Path source = sources.getFirst();
+        if (sources.size() > 1 || !Files.isDirectory(source)) {
+            return apply(sources, verify());
         }
         if (parent.cluster().findLocal().isEmpty()) {
             throw new ConfigException(source + " is a directory; only a local cluster takes one");
         }
-        if (sha256.isPresent()) {
+        if (!sha256.isEmpty()) {
             throw new ConfigException(source + " is a directory; leave out --sha256");
         }
         Path packed = Files.createTempFile(parent.cluster().local().folder(), "build-", ".tar");
         packed.toFile().deleteOnExit();
         try {
-            return apply(packed, PackageInfo.pack(source, packed));
+            return apply(List.of(packed), List.of(PackageInfo.pack(source, packed)));
         } finally {
             Files.deleteIfExists(packed);
         }
     }
 
-    private int apply(Path file, PackageInfo info) throws IOException, InterruptedException {
+    private List<PackageInfo> verify() throws IOException, InterruptedException {
+        if (!sha256.isEmpty() && sha256.size() != sources.size()) {
+            throw new ConfigException("give --sha256 once for each package, in their order");
+        }
+        var packages = new ArrayList<PackageInfo>();
+        for (int i = 0; i < sources.size(); i++) {
+            packages.add(PackageInfo.verify(sources.get(i), sha256.stream().skip(i).findFirst()));
+        }
+        return packages;
+    }
+
+    private int apply(List<Path> files, List<PackageInfo> packages)
+            throws IOException, InterruptedException {
+        var upgrade = Upgrade.of(packages, rollbackAfter.toSeconds(), !skipCheck);
         try (var client = parent.cluster().client()) {
             var servers = new TreeMap<String, AdminClient>();
             client.servers()
@@ -101,21 +118,32 @@ final class UpgradeApplyCommand implements Callable<Integer> {
             var facts = new TreeMap<String, MachineFacts>();
             for (var server : servers.entrySet()) {
                 facts.put(server.getKey(), call(server, one -> Retry.call(one::facts)));
+                if (packages.size() > 1
+                        && !call(server, one -> Retry.call(one::takesSeveralPackages))) {
+                    throw new RejectedException(
+                            server.getKey()
+                                    + " runs a release that takes only one package, so machines that need another must opt out; see docs/tasks/upgrade.md");
+                }
             }
             for (String warning : new FailoverCheck(client.api()).upgradeWarnings()) {
                 operation.display().progress("warning: " + warning);
             }
-            var upgrade = new Upgrade(info, rollbackAfter.toSeconds(), !skipCheck);
+
             return operation.run(
                     parent.cluster(),
                     Upgrade.KIND,
                     upgrade.parameters(facts),
-                    () -> upload(file, info, servers));
+                    () -> {
+                        for (int i = 0; i < files.size(); i++) {
+                            upload(files.get(i), packages.get(i), upgrade, servers);
+                        }
+                    });
         }
     }
 
     /** Every server gets the package, so that a machine can fetch it from any. */
-    private void upload(Path file, PackageInfo info, Map<String, AdminClient> servers)
+    private void upload(
+            Path file, PackageInfo info, Upgrade upgrade, Map<String, AdminClient> servers)
             throws IOException, InterruptedException {
         String names = String.join(", ", servers.keySet());
         operation
@@ -123,7 +151,7 @@ final class UpgradeApplyCommand implements Callable<Integer> {
                 .progress("Uploading %d MiB to %s.".formatted(info.bytes() >> 20, names));
         Request<PackageInfo> upload =
                 client -> {
-                    client.upload(file, info);
+                    client.upload(file, info, upgrade.digests());
                     return info;
                 };
         var uploads = new ArrayList<Callable<PackageInfo>>();

@@ -83,10 +83,10 @@ public record BuildChanges(World world, Rolling rolling) implements Feature {
         var facts = new TreeMap<String, MachineFacts>();
         for (Machine machine : world.members()) {
             var client = new UpgradeClient(world.administrator().client(machine));
-            client.upload(file, info);
+            client.upload(file, info, List.of());
             facts.put(machine.name(), Administrator.retry(client::facts));
         }
-        return rolling.submit(Upgrade.KIND, new Upgrade(info, 30, false).parameters(facts));
+        return rolling.submit(Upgrade.KIND, Upgrade.of(List.of(info), 30, false).parameters(facts));
     }
 
     /** The id of the build that a server runs. */

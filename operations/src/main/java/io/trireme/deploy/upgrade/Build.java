@@ -79,6 +79,11 @@ public record Build(
         return !id.isEmpty() && id.equals(other);
     }
 
+    boolean hasSameSource(Build other) {
+        return release.equals(other.release)
+                && RunningBuild.commit(id).equals(RunningBuild.commit(other.id));
+    }
+
     String describe() {
         return id.isEmpty() ? release : release + " (" + id + ")";
     }

@@ -59,7 +59,7 @@ record CatchUp(Store store, ObjectReader objects, Path data) implements Operatio
         }
         Upgrade upgrade = stragglers.upgrade().orElseThrow();
         MachineFacts own = MachineFacts.read(data);
-        if (!own.build().isEmpty() && !upgrade.target().build().hasId(own.build())) {
+        if (!own.build().isEmpty() && !upgrade.isInstalledOn(own)) {
             throw new RejectedException("the servers have since changed to another build");
         }
         var facts = new TreeMap<String, MachineFacts>();
@@ -142,20 +142,20 @@ record CatchUp(Store store, ObjectReader objects, Path data) implements Operatio
         return now;
     }
 
-    /** The package that workers still wait for. */
-    Optional<String> findAwaitedPackage() {
+    /** The packages that workers still wait for. */
+    List<String> awaitedPackages() {
         Stragglers now = read();
-        return now.upgrade().filter(_ -> !now.behind().isEmpty()).map(one -> one.target().sha256());
+        return now.upgrade()
+                .filter(_ -> !now.behind().isEmpty())
+                .map(Upgrade::digests)
+                .orElse(List.of());
     }
 
     /** A warning ends once the worker is gone, or has been upgraded by hand. */
     List<String> warnings() {
         Stragglers now = read();
         Predicate<MachineFacts> upgraded =
-                facts ->
-                        now.upgrade()
-                                .filter(one -> one.target().build().hasId(facts.build()))
-                                .isPresent();
+                facts -> now.upgrade().filter(one -> one.isInstalledOn(facts)).isPresent();
         return now.failed().entrySet().stream()
                 .filter(one -> findFacts(one.getKey()).filter(upgraded.negate()).isPresent())
                 .limit(WARNINGS_MAX)

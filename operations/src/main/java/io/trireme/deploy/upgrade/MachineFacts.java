@@ -10,6 +10,7 @@ import tools.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -119,25 +120,39 @@ public record MachineFacts(
                 : new MachineFacts(layout, architecture, "", optedOut, freeMib);
     }
 
-    /** Why this machine cannot take a package, as the rest of a sentence about the machine. */
-    Optional<String> findMismatch(PackageInfo info) {
-        if (!architecture.equals(info.build().architecture())) {
-            return Optional.of(
-                    "is %s, and the package is for %s"
-                            .formatted(architecture, info.build().architecture()));
-        }
+    Optional<PackageInfo> findPackage(List<PackageInfo> packages) {
+        return packages.stream()
+                .filter(
+                        one ->
+                                architecture.equals(one.build().architecture())
+                                        && layout.takes(one.format()))
+                .findFirst();
+    }
+
+    /**
+     * Why this machine can take none of the packages, as the rest of a sentence about the machine.
+     *
+     * @param server whether it also keeps the other machines' packages
+     */
+    Optional<String> findMismatch(List<PackageInfo> packages, boolean server) {
         if (layout == Layout.OTHER) {
             return Optional.of(
                     "runs neither a .deb, an .rpm nor a tarball to which /opt/trireme links");
         }
-        if (!layout.takes(info.format())) {
+        Optional<PackageInfo> own = findPackage(packages);
+        if (own.isEmpty()) {
             return Optional.of(
-                    "was installed from %s, and the package is %s"
+                    "needs %s for %s"
                             .formatted(
-                                    PackageFormat.valueOf(layout.name()).noun(),
-                                    info.format().noun()));
+                                    layout == Layout.LOCAL_CLUSTER
+                                            ? "a package"
+                                            : PackageFormat.valueOf(layout.name()).noun(),
+                                    architecture));
         }
-        long needed = PackageInfo.neededMib(info.bytes());
+        long ownBytes = own.get().bytes();
+        long otherBytes =
+                server ? packages.stream().mapToLong(PackageInfo::bytes).sum() - ownBytes : 0;
+        long needed = PackageInfo.neededMib(ownBytes) + Math.ceilDiv(otherBytes, 1 << 20);
         return freeMib < needed
                 ? Optional.of(
                         "has less than the %d MiB of free disk space that it needs"

@@ -14,17 +14,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** The packages that a server keeps for the machines: the last upload, and one that is awaited. */
+/**
+ * The packages that a server keeps for the machines: those of the last upload, and the awaited
+ * ones.
+ */
 final class PackageCache {
     /** Below the limit of a request's body. */
     static final int CHUNK_BYTES = 2 << 20;
 
     private final Path directory;
-    private final Supplier<Optional<String>> awaited;
+    private final Supplier<List<String>> awaited;
     private final ReentrantLock writing = new ReentrantLock();
 
     // Guarded by writing: the digest of the start of one upload.
@@ -32,7 +35,7 @@ final class PackageCache {
     private Hasher hasher;
     private long hashedBytes;
 
-    PackageCache(Path directory, Supplier<Optional<String>> awaited) {
+    PackageCache(Path directory, Supplier<List<String>> awaited) {
         this.directory = directory;
         this.awaited = awaited;
     }
@@ -42,10 +45,12 @@ final class PackageCache {
      * is complete and has its digest. Each part is checked in its turn, because a request that
      * hashed the whole package could time out.
      *
+     * @param keep the digests of the packages that belong to the same upgrade
      * @return whether it is complete
      * @throws RejectedException if the part does not follow the last one, or the digest differs
      */
-    boolean write(String sha256, long size, long offset, byte[] chunk) throws IOException {
+    boolean write(String sha256, long size, long offset, byte[] chunk, List<String> keep)
+            throws IOException {
         Path file = file(sha256);
         if (size > PackageInfo.BYTES_MAX || offset < 0 || offset > size - chunk.length) {
             throw new ConfigException(
@@ -56,7 +61,10 @@ final class PackageCache {
             Path part = directory.resolve(sha256 + ".part");
             if (offset == 0) {
                 PrivateFolder.make(directory);
-                deleteOthers(sha256);
+                deleteOthers(
+                        Stream.of(List.of(sha256), keep, awaited.get())
+                                .flatMap(List::stream)
+                                .toList());
             }
             if (Files.exists(file)) {
                 if (Files.size(file) == size
@@ -113,8 +121,7 @@ final class PackageCache {
         return true;
     }
 
-    private void deleteOthers(String sha256) throws IOException {
-        var kept = List.of(sha256, awaited.get().orElse(sha256));
+    private void deleteOthers(List<String> kept) throws IOException {
         try (var files = Files.newDirectoryStream(directory)) {
             for (Path file : files) {
                 String name = file.getFileName().toString();

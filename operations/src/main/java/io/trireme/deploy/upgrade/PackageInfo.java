@@ -113,4 +113,9 @@ public record PackageInfo(PackageFormat format, String sha256, long bytes, Build
     public static long neededMib(long bytes) {
         return Math.ceilDiv(COPIES * bytes, 1 << 20);
     }
+
+    /** Such as "a .deb for arm64". */
+    String kind() {
+        return format.noun() + " for " + build.architecture();
+    }
 }

@@ -1,5 +1,9 @@
 package io.trireme.deploy.upgrade;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.operations.Plan;
 
@@ -7,24 +11,69 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The operator's request. It is a parameter of the operation, and is stored for the workers that
  * were off.
  *
+ * @param others the same build for other architectures or in other formats; 0.3.0 ignores them
  * @param rollbackSeconds for how long an upgraded server may fail to commit before it goes back
  * @param check whether each machine must pass {@code trireme check}
  */
-public record Upgrade(PackageInfo target, long rollbackSeconds, boolean check) {
+public record Upgrade(
+        PackageInfo target,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+                List<PackageInfo> others,
+        long rollbackSeconds,
+        boolean check) {
     public static final String KIND = "upgrade";
 
     /** The name of the parameter, and of the argument of the last task. */
     static final String KEY = "upgrade";
 
     static final String SERVER_PREFIX = "server/";
+
+    /**
+     * @throws ConfigException if the packages have different sources, or two are for the same
+     *     machines
+     */
+    public static Upgrade of(List<PackageInfo> packages, long rollbackSeconds, boolean check) {
+        PackageInfo first = packages.getFirst();
+        var kinds = new HashSet<String>();
+        for (PackageInfo one : packages) {
+            if (!kinds.add(one.kind())) {
+                throw new ConfigException("more than one package is " + one.kind());
+            }
+            if (!one.build().hasSameSource(first.build())) {
+                throw new ConfigException(
+                        "the packages must be built from one commit, but %s has %s, and %s has %s"
+                                .formatted(
+                                        first.kind(),
+                                        first.build().describe(),
+                                        one.kind(),
+                                        one.build().describe()));
+            }
+        }
+        return new Upgrade(first, packages.stream().skip(1).toList(), rollbackSeconds, check);
+    }
+
+    List<PackageInfo> packages() {
+        return Stream.concat(Stream.of(target), others.stream()).toList();
+    }
+
+    public List<String> digests() {
+        return packages().stream().map(PackageInfo::sha256).toList();
+    }
+
+    boolean isInstalledOn(MachineFacts machine) {
+        return packages().stream().anyMatch(one -> one.build().hasId(machine.build()));
+    }
 
     /** The parameters of the operation, with the facts that each server has reported. */
     public Map<String, String> parameters(Map<String, MachineFacts> servers) {

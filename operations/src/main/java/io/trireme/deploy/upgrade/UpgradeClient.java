@@ -6,10 +6,13 @@ import io.trireme.deploy.admin.ClientErrorException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.wait.Wait;
 
+import tools.jackson.databind.JsonNode;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -28,15 +31,28 @@ public final class UpgradeClient implements AutoCloseable {
         return json.get(UpgradeRoutes.MACHINE, MachineFacts.class);
     }
 
-    /** Repeats each part after a temporary failure, so the caller need not repeat the upload. */
-    public void upload(Path file, PackageInfo info) throws IOException, InterruptedException {
+    public boolean takesSeveralPackages() throws IOException, InterruptedException {
+        return json.get(UpgradeRoutes.MACHINE, JsonNode.class).has(UpgradeRoutes.SEVERAL_PACKAGES);
+    }
+
+    /**
+     * Repeats each part after a temporary failure, so the caller need not repeat the upload.
+     *
+     * @param keep the digests of the packages that this one must not replace
+     */
+    public void upload(Path file, PackageInfo info, List<String> keep)
+            throws IOException, InterruptedException {
         var headers = new TreeMap<>(Map.of("content-type", "application/octet-stream"));
         try (var in = Files.newInputStream(file)) {
             for (long offset = 0; offset < info.bytes(); offset += PackageCache.CHUNK_BYTES) {
                 String target =
-                        "%s?sha256=%s&size=%d&offset=%d"
+                        "%s?keep=%s&sha256=%s&size=%d&offset=%d"
                                 .formatted(
-                                        UpgradeRoutes.UPLOAD, info.sha256(), info.bytes(), offset);
+                                        UpgradeRoutes.UPLOAD,
+                                        String.join(",", keep),
+                                        info.sha256(),
+                                        info.bytes(),
+                                        offset);
                 var call =
                         new ApiCall(
                                 "POST", target, headers, in.readNBytes(PackageCache.CHUNK_BYTES));

@@ -42,10 +42,10 @@ record UpgradePlan(Upgrade upgrade, Map<String, MachineFacts> facts) {
      */
     Plan ofCluster(List<Machine> all, int clusterVersion) {
         requireSupported(clusterVersion);
-        var notes = new ArrayList<>(List.of("The package's SHA-256 is " + target().sha256() + "."));
+        var notes = new ArrayList<>(upgrade.packages().stream().map(this::digestNote).toList());
         List<Machine> machines = select(all, notes);
-        String summary = "upgrade to " + target().build().describe();
-        if (machines.isEmpty() && clusterVersion == target().build().newestVersion()) {
+        String summary = "upgrade to " + build().describe();
+        if (machines.isEmpty() && clusterVersion == build().newestVersion()) {
             return new Plan(Upgrade.KIND, summary, List.of(), notes);
         }
         String first = all.getFirst().name();
@@ -76,7 +76,7 @@ record UpgradePlan(Upgrade upgrade, Map<String, MachineFacts> facts) {
         }
         return new Plan(
                 CATCH_UP,
-                "upgrade of %s to %s".formatted(worker.name(), target().build().describe()),
+                "upgrade of %s to %s".formatted(worker.name(), build().describe()),
                 steps,
                 notes);
     }
@@ -99,8 +99,15 @@ record UpgradePlan(Upgrade upgrade, Map<String, MachineFacts> facts) {
                 List.of());
     }
 
+    /** With one package, the plan must have the digest that a server of 0.3.0 computes. */
+    private String digestNote(PackageInfo info) {
+        return "The package's SHA-256 is %s%s."
+                .formatted(
+                        info.sha256(), upgrade.others().isEmpty() ? "" : " (" + info.kind() + ")");
+    }
+
     private void requireSupported(int clusterVersion) {
-        Build build = target().build();
+        Build build = build();
         if (build.newestVersion() < clusterVersion) {
             throw new RejectedException(
                     "%s supports cluster versions up to %d, and the cluster has version %d; only restoring a backup leads back to it"
@@ -121,7 +128,7 @@ record UpgradePlan(Upgrade upgrade, Map<String, MachineFacts> facts) {
         for (Machine machine : all) {
             Optional<MachineFacts> known = Optional.ofNullable(facts.get(machine.name()));
             String group;
-            if (known.filter(one -> target().build().hasId(one.build())).isPresent()) {
+            if (known.filter(upgrade::isInstalledOn).isPresent()) {
                 group = "Already upgraded";
             } else if (known.isEmpty() || known.get().optedOut()) {
                 requireWorker(machine, known.isPresent());
@@ -131,7 +138,7 @@ record UpgradePlan(Upgrade upgrade, Map<String, MachineFacts> facts) {
                                 : "With an agent before 0.3.0 or of another kind, to be upgraded by hand";
             } else {
                 known.get()
-                        .findMismatch(target())
+                        .findMismatch(upgrade.packages(), machine.server())
                         .ifPresent(why -> problems.add(machine.name() + " " + why));
                 chosen.add(machine);
                 group = machine.ready() ? "" : "Not Ready, to be upgraded when they return";
@@ -139,7 +146,15 @@ record UpgradePlan(Upgrade upgrade, Map<String, MachineFacts> facts) {
             others.computeIfAbsent(group, _ -> new ArrayList<>()).add(machine.name());
         }
         if (!problems.isEmpty()) {
-            throw new RejectedException("the package does not fit: " + join(problems, "; "));
+            throw new RejectedException(
+                    "cannot upgrade with %s: %s"
+                            .formatted(
+                                    join(
+                                            upgrade.packages().stream()
+                                                    .map(PackageInfo::kind)
+                                                    .toList(),
+                                            " and "),
+                                    join(problems, "; ")));
         }
         others.remove("");
         others.forEach((group, names) -> notes.add(group + ": " + join(names, ", ") + "."));
@@ -198,10 +213,11 @@ record UpgradePlan(Upgrade upgrade, Map<String, MachineFacts> facts) {
     }
 
     private Task copyTask(Machine machine, Map<String, String> more) {
+        PackageInfo info = facts.get(machine.name()).findPackage(upgrade.packages()).orElseThrow();
         var arguments = new TreeMap<>(more);
-        arguments.put(UpgradeTasks.SHA256, target().sha256());
-        arguments.put(UpgradeTasks.BYTES, Long.toString(target().bytes()));
-        arguments.put(UpgradeTasks.FORMAT, target().format().name());
+        arguments.put(UpgradeTasks.SHA256, info.sha256());
+        arguments.put(UpgradeTasks.BYTES, Long.toString(info.bytes()));
+        arguments.put(UpgradeTasks.FORMAT, info.format().name());
         arguments.put(UpgradeTasks.ROLLBACK_SECONDS, Long.toString(upgrade.rollbackSeconds()));
         return Task.of(Place.HOST, machine.name(), UpgradeTasks.PREPARE, arguments)
                 .withTimeout(TRANSFER_TIMEOUT);
@@ -267,7 +283,7 @@ record UpgradePlan(Upgrade upgrade, Map<String, MachineFacts> facts) {
     }
 
     private Step raise(int clusterVersion) {
-        int version = target().build().newestVersion();
+        int version = build().newestVersion();
         return Step.of(
                         version > clusterVersion
                                 ? "raise the cluster version to " + version
@@ -295,7 +311,7 @@ record UpgradePlan(Upgrade upgrade, Map<String, MachineFacts> facts) {
         return Task.of(place, machine, action, Map.of());
     }
 
-    private PackageInfo target() {
-        return upgrade.target();
+    private Build build() {
+        return upgrade.target().build();
     }
 }

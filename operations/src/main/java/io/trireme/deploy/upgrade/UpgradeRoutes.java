@@ -20,6 +20,9 @@ import io.trireme.store.Operation.Put;
 import io.trireme.store.Store;
 import io.trireme.store.Transaction;
 
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.List;
@@ -32,6 +35,9 @@ record UpgradeRoutes(
     static final String UPLOAD = "/trireme/v1/upgrade/package";
     static final String DOWNLOAD = "/trireme/v1/operations/tasks/package";
     static final String PROBE = "/trireme/v1/operations/tasks/probe";
+
+    /** A field beside the facts. A server without it keeps only the last package that it got. */
+    static final String SEVERAL_PACKAGES = "severalPackages";
 
     private static final String FINISH = "/trireme/v1/upgrade";
     private static final Bytes PROBE_KEY = Bytes.utf8("/trireme/upgrade/probe");
@@ -63,7 +69,10 @@ record UpgradeRoutes(
 
     private Object handle(ApiRequest request, User user) throws IOException {
         return switch (request.method() + " " + request.path()) {
-            case "GET " + MACHINE -> MachineFacts.read(config.dataDir());
+            case "GET " + MACHINE ->
+                    JsonMapper.shared()
+                            .<ObjectNode>valueToTree(MachineFacts.read(config.dataDir()))
+                            .put(SEVERAL_PACKAGES, true);
             case "POST " + UPLOAD -> upload(request);
             case "POST " + PROBE -> probe(JsonRoute.body(request, Probe.class), user);
             default -> throw new ApiStatusException(ApiStatus.methodNotAllowed());
@@ -80,7 +89,8 @@ record UpgradeRoutes(
                             request.query().text("sha256"),
                             number(request, "size"),
                             number(request, "offset"),
-                            request.body()));
+                            request.body(),
+                            List.of(request.query().text("keep").split(",", -1))));
         } catch (FileSystemException e) {
             throw conflict(config.name() + " cannot keep the package beside its data-dir: " + e);
         }

@@ -47,7 +47,7 @@ public final class Upgrades implements StatusSource {
                         config,
                         store,
                         operations,
-                        new PackageCache(directory, catchUp::findAwaitedPackage))
+                        new PackageCache(directory, catchUp::awaitedPackages))
                 ::before;
     }
 

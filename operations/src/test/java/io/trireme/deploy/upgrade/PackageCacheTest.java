@@ -19,11 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
+import java.util.List;
 
 final class PackageCacheTest {
     @TempDir private Path directory;
-    private Optional<String> awaited = Optional.empty();
+    private List<String> awaited = List.of();
+    private List<String> keep = List.of();
 
     private PackageCache cache;
 
@@ -37,7 +38,7 @@ final class PackageCacheTest {
     }
 
     private boolean write(String whole, long offset, String part) throws IOException {
-        return cache.write(digest(whole), whole.length(), offset, part.getBytes(UTF_8));
+        return cache.write(digest(whole), whole.length(), offset, part.getBytes(UTF_8), keep);
     }
 
     private String read(String whole) throws IOException {
@@ -94,13 +95,13 @@ final class PackageCacheTest {
         assertThrows(ConfigException.class, () -> cache.read("../store", 0));
         assertThrows(
                 ConfigException.class,
-                () -> cache.write(digest("a"), PackageInfo.BYTES_MAX + 1, 0, new byte[1]));
+                () -> cache.write(digest("a"), PackageInfo.BYTES_MAX + 1, 0, new byte[1], keep));
     }
 
     @Test
     void uploadReplacesAllButTheAwaitedPackageAndADamagedCopyOfItself() throws IOException {
         assertTrue(write("one", 0, "one"));
-        awaited = Optional.of(digest("one"));
+        awaited = List.of(digest("one"));
         assertTrue(write("two", 0, "two"));
         assertTrue(write("three", 0, "three"));
         Files.writeString(directory.resolve(digest("three")), "tree");
@@ -109,5 +110,17 @@ final class PackageCacheTest {
         assertEquals("one", read("one"));
         assertThrows(RejectedException.class, () -> read("two"));
         assertEquals("three", read("three"));
+    }
+
+    @Test
+    void packagesOfOneUpgradeAreKeptTogether() throws IOException {
+        assertTrue(write("old", 0, "old"));
+        keep = List.of(digest("amd64"), digest("arm64"));
+        assertTrue(write("amd64", 0, "amd64"));
+        assertTrue(write("arm64", 0, "arm64"));
+
+        assertEquals("amd64", read("amd64"));
+        assertEquals("arm64", read("arm64"));
+        assertThrows(RejectedException.class, () -> read("old"));
     }
 }

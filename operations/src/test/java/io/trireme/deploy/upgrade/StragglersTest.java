@@ -60,7 +60,7 @@ final class StragglersTest {
 
             catchUp.recordEnd(ended(cluster, Phase.FINISHED, WORKER, NOBODY));
 
-            assertEquals(Optional.of("a".repeat(64)), catchUp.findAwaitedPackage());
+            assertEquals(List.of("a".repeat(64)), catchUp.awaitedPackages());
         }
     }
 

@@ -76,7 +76,8 @@ final class UpgradeClientTest {
                             PackageFormat.TARBALL,
                             PackageInfo.sha256(file),
                             Files.size(file),
-                            Build.own("")));
+                            Build.own("")),
+                    List.of());
         } finally {
             server.stop(0);
         }

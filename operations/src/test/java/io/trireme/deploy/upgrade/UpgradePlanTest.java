@@ -4,11 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Lists;
+
 import io.trireme.deploy.admin.RejectedException;
+import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.operations.ClusterState.Machine;
 import io.trireme.deploy.operations.OperationSimulation;
 import io.trireme.deploy.operations.Plan;
 import io.trireme.deploy.operations.Progress.Phase;
+import io.trireme.deploy.operations.Step;
 import io.trireme.deploy.upgrade.MachineFacts.Layout;
 
 import org.junit.jupiter.api.Test;
@@ -27,11 +31,13 @@ final class UpgradePlanTest {
                             "a".repeat(64),
                             100 << 20,
                             new Build("0.4.0", "new", "amd64", 3, 4)),
+                    List.of(),
                     30,
                     true);
 
     private static final List<Machine> MACHINES = OperationSimulation.MACHINES;
 
+    private Upgrade upgrade = UPGRADE;
     private final Map<String, MachineFacts> facts = new TreeMap<>();
 
     UpgradePlanTest() {
@@ -43,11 +49,11 @@ final class UpgradePlanTest {
     }
 
     Plan plan(int clusterVersion) {
-        return new UpgradePlan(UPGRADE, facts).ofCluster(MACHINES, clusterVersion);
+        return new UpgradePlan(upgrade, facts).ofCluster(MACHINES, clusterVersion);
     }
 
     Plan planOfWorker() {
-        return new UpgradePlan(UPGRADE, facts).ofWorker(MACHINES.getLast());
+        return new UpgradePlan(upgrade, facts).ofWorker(MACHINES.getLast());
     }
 
     private void assertRejected(String message, int clusterVersion) {
@@ -134,8 +140,8 @@ final class UpgradePlanTest {
         facts.put("worker-1", new MachineFacts(Layout.DEB, "amd64", "old", false, 699));
         facts.put("worker-2", new MachineFacts(Layout.OTHER, "amd64", "", false, 700));
 
-        assertRejected("server-2 is arm64, and the package is for amd64", 3);
-        assertRejected("server-3 was installed from a tarball, and the package is a .deb", 3);
+        assertRejected("with a .deb for amd64: server-2 needs a .deb for arm64", 3);
+        assertRejected("server-3 needs a tarball for amd64", 3);
         assertRejected("worker-1 has less than the 700 MiB", 3);
         assertRejected("worker-2 runs neither", 3);
     }
@@ -144,5 +150,85 @@ final class UpgradePlanTest {
     void releaseMustSupportTheClusterVersion() {
         assertRejected("supports cluster versions up to 4, and the cluster has version 5", 5);
         assertRejected("needs cluster version 3 or later", 2);
+    }
+
+    private static PackageInfo arm64(PackageFormat format, String id) {
+        return new PackageInfo(
+                format, "arm64-" + format, 10 << 20, new Build("0.4.0", id, "arm64", 3, 4));
+    }
+
+    private void addPackages(PackageInfo... others) {
+        upgrade = Upgrade.of(Lists.asList(UPGRADE.target(), others), 30, true);
+    }
+
+    private static Map<String, String> downloads(Plan plan) {
+        var digests = new TreeMap<String, String>();
+        plan.steps().stream()
+                .map(Step::task)
+                .filter(task -> task.action().equals(UpgradeTasks.PREPARE))
+                .forEach(
+                        task ->
+                                digests.put(
+                                        task.machine(), task.arguments().get(UpgradeTasks.SHA256)));
+        return digests;
+    }
+
+    @Test
+    void eachMachineGetsItsOwnPackageAlsoWhenItCatchesUp() {
+        addPackages(arm64(PackageFormat.DEB, "1.new"), arm64(PackageFormat.RPM, "2.new"));
+        facts.put("server-1", new MachineFacts(Layout.DEB, "amd64", "old", false, 720));
+        facts.put("server-2", new MachineFacts(Layout.DEB, "arm64", "old", false, 180));
+        facts.put("server-3", new MachineFacts(Layout.DEB, "arm64", "1.new", false, 0));
+        facts.put("worker-2", new MachineFacts(Layout.RPM, "arm64", "old", false, 70));
+
+        assertEquals(
+                Map.of(
+                        "server-1",
+                        "a".repeat(64),
+                        "server-2",
+                        "arm64-DEB",
+                        "worker-1",
+                        "a".repeat(64),
+                        "worker-2",
+                        "arm64-RPM"),
+                downloads(plan(3)));
+        upgrade = Upgrade.find(plan(3)).orElseThrow();
+        assertEquals(Map.of("worker-2", "arm64-RPM"), downloads(planOfWorker()));
+    }
+
+    @Test
+    void severalPackagesMustCoverEveryMachineAndFitOnTheServers() {
+        addPackages(arm64(PackageFormat.RPM, "1.new"));
+        facts.put("worker-2", new MachineFacts(Layout.DEB, "arm64", "old", false, 700));
+
+        assertRejected("worker-2 needs a .deb for arm64", 3);
+        assertRejected("server-1 has less than the 710 MiB", 3);
+    }
+
+    @Test
+    void packagesOfTwoCommitsOrOfOneKindAreRejected() {
+        assertEquals(
+                "the packages must be built from one commit, but a .deb for amd64 has 0.4.0 (new), and a .deb for arm64 has 0.4.0 (1.other)",
+                assertThrows(
+                                ConfigException.class,
+                                () -> addPackages(arm64(PackageFormat.DEB, "1.other")))
+                        .getMessage());
+        assertEquals(
+                "more than one package is a .deb for amd64",
+                assertThrows(ConfigException.class, () -> addPackages(UPGRADE.target()))
+                        .getMessage());
+    }
+
+    @Test
+    void requestWithOnePackageKeepsItsReleasedForm() {
+        String released =
+                """
+    {"target":{"format":"DEB","sha256":"%s","bytes":104857600,"build":{"release":"0.4.0",\
+    "id":"new","architecture":"amd64","oldestVersion":3,"newestVersion":4}},\
+    "rollbackSeconds":30,"check":true}"""
+                        .formatted("a".repeat(64));
+
+        assertEquals(released, UPGRADE.toJson());
+        assertEquals(UPGRADE, Upgrade.parse(Map.of("key", released), "key", Upgrade.class));
     }
 }

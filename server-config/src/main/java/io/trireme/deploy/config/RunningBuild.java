@@ -36,6 +36,14 @@ public record RunningBuild(String running, String installed) {
         return values.getProperty("id", "").strip();
     }
 
+    /**
+     * An id is the time of packaging, a dot and the commit. The packages for two architectures
+     * share only the commit.
+     */
+    public static String commit(String id) {
+        return id.substring(id.indexOf('.') + 1);
+    }
+
     /** The warnings for the servers of a cluster that is not being upgraded. */
     public static List<Problem> warnings(SortedMap<String, RunningBuild> servers) {
         var warnings = new ArrayList<Problem>();
@@ -55,7 +63,7 @@ public record RunningBuild(String running, String installed) {
                         }
                     }
                 });
-        if (byBuild.size() > 1) {
+        if (byBuild.keySet().stream().map(RunningBuild::commit).distinct().count() > 1) {
             warnings.add(mixedBuilds(byBuild));
         }
         return warnings;
@@ -63,7 +71,7 @@ public record RunningBuild(String running, String installed) {
 
     /** The warning for a machine that joins through a server with that build. */
     public Optional<String> findJoinWarning(String server) {
-        if (running.isEmpty() || server.isEmpty() || running.equals(server)) {
+        if (running.isEmpty() || server.isEmpty() || commit(running).equals(commit(server))) {
             return Optional.empty();
         }
         return Optional.of(

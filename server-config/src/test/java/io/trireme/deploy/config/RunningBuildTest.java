@@ -47,4 +47,12 @@ final class RunningBuildTest {
                         .getFirst()
                         .startsWith("c runs build new, but newer is installed"));
     }
+
+    @Test
+    void packagesOfOneCommitGiveNoWarning() {
+        var later = new RunningBuild("20270101120000.new", "20270101120000.new");
+
+        assertEquals(List.of(), warningsWith(later));
+        assertEquals(Optional.empty(), later.findJoinWarning("20270101110000.new"));
+    }
 }
