@@ -197,6 +197,17 @@
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version></plugin>
         <plugin>
+          <!-- Writes a package's bill of materials. Only package.sh runs it. -->
+          <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.1</version>
+          <configuration>
+            <projectType>application</projectType>
+            <outputName>trireme.cdx</outputName>
+            <outputFormat>json</outputFormat>
+            <outputReactorProjects>false</outputReactorProjects>
+            <includeProvidedScope>false</includeProvidedScope>
+          </configuration>
+        </plugin>
+        <plugin>
           <!-- Generates the messages and stubs of etcd's API and of CRI. 3.10.3 is the last for Maven 3.8. -->
           <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>3.10.3</version>
           <configuration>

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Packages a built distribution, without Maven: package.sh DIST OUT [tar|deb|rpm|tree]
+# Packages a built distribution: package.sh DIST OUT [--arch ARCH] [--jdk DIRECTORY] [FORMAT...]
 #   tar    OUT/trireme-VERSION-linux-ARCH.tar.gz
 #   deb    OUT/trireme_VERSION_ARCH.deb; the default is both files
 #   rpm    OUT/trireme-VERSION-ARCH.rpm
 #   tree   an installation in OUT itself (OUT/bin/trireme), without AOT caches and manual; for tests
-# Prints the path of each result.
+# Prints the path of each result. Beside packages, it writes SHA256SUMS and a bill of materials.
 set -euo pipefail
 umask 022
 
@@ -12,6 +12,10 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=${here%/deploy/packaging}
 # shellcheck source=build/jdk.sh
 . "$root/build/jdk.sh"
+# shellcheck source=build/programs.sh
+. "$root/build/programs.sh"
+# shellcheck source=deploy/packaging/native.sh
+. "$here/native.sh"
 
 # java.desktop has java.beans, which SnakeYAML uses. jdk.jcmd and jdk.jfr are for diagnosis.
 modules=java.base,java.desktop,java.logging,java.management,java.naming,java.net.http,java.sql,java.xml
@@ -19,12 +23,25 @@ modules+=,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.management.agent,jd
 modules+=,jdk.net,jdk.security.auth,jdk.unsupported
 size_max=$((180 << 20))
 
+usage() {
+  echo "usage: ./trireme package [--arch amd64|arm64] [--jdk DIRECTORY] [tar] [deb] [rpm]" >&2
+  exit 2
+}
+
+maven() {
+  (cd "$root" && ./trireme mvn -B -ntp -Dquick "$@") >"$out/package-maven.log" 2>&1 ||
+    fail "Maven failed; see $out/package-maven.log"
+}
+
+# run_class CLASS [ARGUMENT...]: runs the distribution on this machine's Java
+run_class() { "$jdk/bin/java" -XX:TieredStopAtLevel=1 -cp "$dist/lib/*" "io.trireme.deploy.$1" "${@:2}"; }
+
 # Links the runtime once for each JDK and list of modules, and prints its directory.
 runtime() {
   local linked
-  linked=$dist/../runtime-$(cat "$jdk/release" - <<<"$modules" | cksum | cut -d' ' -f1)
+  linked=$dist/../runtime-$(cat "$bundled_jdk/release" - <<<"$modules" | cksum | cut -d' ' -f1)
   if [ ! -d "$linked" ]; then
-    "$jdk/bin/jlink" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC --add-modules "$modules" \
+    "${emulator[@]}" "$bundled_jdk/bin/jlink" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC --add-modules "$modules" \
       --no-header-files --no-man-pages --output "$linked.$$" >&2 || fail "jlink failed"
     # Another run may have finished first.
     mv -T "$linked.$$" "$linked" 2>/dev/null || rm -rf "$linked.$$"
@@ -39,8 +56,10 @@ lay_out() {
   ln -s bin/trireme "$tree/trireme"
   install -m 644 "$here/launch.sh" "$tree/lib/"
   for jar in "$dist"/lib/*.jar; do
-    case ${jar##*/} in *-osx-*.jar | *-windows-*.jar) ;; *) install -m 644 "$jar" "$tree/lib/" ;; esac
+    case ${jar##*/} in *-linux-"$netty_cpu".jar) ;; *-linux-*.jar | *-osx-*.jar | *-windows-*.jar) continue ;; esac
+    install -m 644 "$jar" "$tree/lib/"
   done
+  if is_foreign; then replace_rocksdb "$tree"/lib/rocksdbjni-*.jar; fi
   linked=$(runtime)
   cp -a "$linked" "$tree/runtime"
   ln -s java "$tree/runtime/bin/kubelet"
@@ -55,13 +74,22 @@ add_manual() {
   local tree=$1
   mkdir "$tree/docs"
   cp -r "$root"/docs/. "$tree/docs/"
-  "$tree/runtime/bin/java" -XX:TieredStopAtLevel=1 -cp "$tree/lib/*" io.trireme.deploy.PackageFiles "$tree/share"
+  run_class PackageFiles "$tree/share"
+}
+
+add_bill_of_materials() {
+  maven -pl deploy -am org.cyclonedx:cyclonedx-maven-plugin:makeAggregateBom "-DoutputDirectory=$1/share"
+  cp "$1/share/trireme.cdx.json" "$out/trireme-$version.cdx.json"
 }
 
 # A cache is valid in any directory, as long as the jars keep their names, sizes and modification times.
 add_caches() {
   local tree=$1
-  "$tree/runtime/bin/java" -Xshare:dump -XX:+UseCompactObjectHeaders >/dev/null
+  "${emulator[@]}" "$tree/runtime/bin/java" -Xshare:dump -XX:+UseCompactObjectHeaders >/dev/null
+  if is_foreign; then
+    echo "trireme: only a package that is built on $architecture has AOT caches, so this one starts more slowly" >&2
+    return
+  fi
   "$root/build/train" "$tree/bin/trireme" "$tree/lib/aot" "$out/package-caches.log"
   # A cache adds at least 10 MiB to the tarball, and these two processes rarely start.
   rm -f "$tree"/lib/aot/{balancer,hollow-nodes}.aot
@@ -109,6 +137,7 @@ write_rpm() {
     scriptlet postun postrm remove 0
   } >"$work/trireme.spec"
   env -u SOURCE_DATE_EPOCH rpmbuild -bb --quiet --define "_topdir $work/rpmbuild" --define "trireme_files $work/rpm" \
+    --target "$cpu-linux" --define "trireme_glibc $glibc" \
     --define "trireme_version ${version//-/.}" --define "trireme_release ${build//-/.}" "$work/trireme.spec" >&2
   mv "$work"/rpmbuild/RPMS/*/*.rpm "$file"
   echo "$file"
@@ -119,7 +148,7 @@ write_deb() {
   lay_out_system "$deb" lib/systemd/system vendor-completions
   mkdir "$deb/DEBIAN"
   install -m 755 "$here"/debian/{preinst,postinst,prerm,postrm} "$deb/DEBIAN/"
-  sed -e "s/@VERSION@/$version+$build/" -e "s/@ARCHITECTURE@/$architecture/" \
+  sed -e "s/@VERSION@/$version+$build/" -e "s/@ARCHITECTURE@/$architecture/" -e "s/@GLIBC@/$glibc/" \
     -e "s/@SIZE@/$(du -sk "$deb" | cut -f1)/" "$here/debian/control" >"$deb/DEBIAN/control"
   (cd "$deb" && find opt usr lib -type f -exec md5sum {} + >DEBIAN/md5sums)
   # With SOURCE_DATE_EPOCH, dpkg-deb would change the jars' modification times.
@@ -128,45 +157,68 @@ write_deb() {
   echo "$file"
 }
 
-case $#:${3:-} in 2: | 3:tar | 3:deb | 3:rpm | 3:tree) ;; *)
-  echo "usage: package.sh DIST OUT [tar|deb|rpm|tree], or: ./trireme package [tar|deb|rpm]" >&2
-  exit 2 ;;
-esac
-formats=${3:-tar deb}
-[ -d "$1/lib" ] || fail "$1 has no distribution; run: ./trireme build"
 case $(uname -sm) in
-  "Linux x86_64") architecture=amd64 ;;
-  "Linux aarch64") architecture=arm64 ;;
+  "Linux x86_64") own_architecture=amd64 ;;
+  "Linux aarch64") own_architecture=arm64 ;;
   *) fail "packages are built on Linux for amd64 or arm64, not on $(uname -sm)" ;;
 esac
+[ $# -ge 2 ] || usage
+dist=$1 out=$2 architecture=$own_architecture bundled_jdk='' formats=''
+shift 2
+while [ $# != 0 ]; do
+  case $1 in
+    --arch | --jdk) [ $# -ge 2 ] || usage; set -- "$1=$2" "${@:3}"; continue ;;
+    --arch=*) architecture=${1#*=} ;;
+    --jdk=*) bundled_jdk=${1#*=} ;;
+    tar | deb | rpm | tree) [[ $formats == *$1* ]] || formats+=${formats:+ }$1 ;;
+    *) usage ;;
+  esac
+  shift
+done
+: "${formats:=tar deb}"
+[[ $formats == tree || $formats != *tree* ]] || usage
+case $architecture in
+  amd64) cpu=x86_64 netty_cpu=x86_64 elf_machine=X86-64 rocksdb_library=librocksdbjni-linux64.so ;;
+  arm64) cpu=aarch64 netty_cpu=aarch_64 elf_machine=AArch64 rocksdb_library=librocksdbjni-linux-aarch64.so ;;
+  *) fail "--arch must be amd64 or arm64, not $architecture" ;;
+esac
+[ "$own_architecture:$architecture" != arm64:amd64 ] || fail "a package for amd64 must be built on amd64"
+[ -d "$dist/lib" ] || fail "$dist has no distribution; run: ./trireme build"
 require_jdk
-mkdir -p "$2"
-dist=$(cd "$1" && pwd) out=$(cd "$2" && pwd)
+mkdir -p "$out"
+dist=$(cd "$dist" && pwd) out=$(cd "$out" && pwd)
+[ "$formats" != tree ] || [ -z "$(ls -A "$out")" ] || fail "$out is not empty"
+work=$(mktemp -d "$out/package.XXXXXX")
+trap 'rm -rf "$work"' EXIT
+choose_jdk
 
 if [ "$formats" = tree ]; then
-  [ -z "$(ls -A "$out")" ] || fail "$out is not empty"
   lay_out "$out"
   echo "$out"
   exit 0
 fi
 
-if [ "$formats" = rpm ] && ! command -v rpmbuild >/dev/null; then
+if [[ $formats == *rpm* ]] && ! command -v rpmbuild >/dev/null; then
   fail "rpmbuild is missing; install rpm-build, or on Debian rpm"
 fi
-if [[ $formats == *deb ]] && ! command -v dpkg-deb >/dev/null; then
+if [[ $formats == *deb* ]] && ! command -v dpkg-deb >/dev/null; then
   fail "dpkg-deb is missing; install dpkg, or build only the tarball: ./trireme package tar"
 fi
-work=$(mktemp -d "$out/package.XXXXXX")
-trap 'rm -rf "$work"' EXIT
+need readelf "it checks the package's native code" binutils
 lay_out "$work/tree"
-described=$("$work/tree/bin/trireme" --version)
+check_native_code "$work/tree"
+described=$(run_class Trireme --version)
 { read -r _ version _ && read -r _ commit; } <<<"$described"
 # The time orders two builds of one version.
 build=$(date -u +%Y%m%d%H%M%S).$commit
-"$work/tree/bin/trireme" upgrade describe-build "$build" >"$work/tree/lib/build.properties"
+run_class Trireme upgrade describe-build "$build" |
+  sed "s/^architecture=.*/architecture=$architecture/" >"$work/tree/lib/build.properties"
 name=trireme-$version-linux-$architecture
 mv "$work/tree" "$work/$name"
 add_manual "$work/$name"
+add_bill_of_materials "$work/$name"
 add_caches "$work/$name"
 chmod -R u+w,go=rX "$work/$name"
 for format in $formats; do "write_$format"; done
+# It also covers what earlier runs wrote for other architectures.
+(cd "$out" && shopt -s nullglob && sha256sum trireme[-_]"$version"*.{tar.gz,deb,rpm,cdx.json} >SHA256SUMS)

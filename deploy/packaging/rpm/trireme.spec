@@ -11,8 +11,9 @@ Release: %{trireme_release}
 Summary: Highly available Kubernetes with its store built in
 License: Apache-2.0
 AutoReqProv: no
-Requires: bash, libstdc++, shadow-utils, tar, cpio, containerd, containernetworking-plugins, nftables, conntrack-tools, iproute
-Recommends: busybox, iptables, wireguard-tools
+Requires: bash, glibc >= %{trireme_glibc}, libstdc++, shadow-utils, tar, cpio, containerd, nftables, conntrack-tools, iproute
+# RHEL 10 has no package of the CNI plugins. `init` and `join` check for their files.
+Recommends: containernetworking-plugins, busybox, iptables, wireguard-tools
 
 %description
 The control plane is three servers of one process each, and every node runs one

@@ -161,7 +161,8 @@ final class NodePreflight {
                                     source ->
                                             "run: mkdir -p %1$s && cp -n %2$s/* %1$s/"
                                                     .formatted(target, source))
-                            .orElse("install the package containernetworking-plugins");
+                            .orElse(
+                                    "install the package containernetworking-plugins, or unpack a release of github.com/containernetworking/plugins there");
             checks.fail(
                     "containerd looks for CNI plugins in %s, which lacks %s; %s"
                             .formatted(target, String.join(", ", missing), remedy));

@@ -1,0 +1,69 @@
+# shellcheck shell=bash
+# The native code of a package: a Java runtime, RocksDB, and Netty's epoll and BoringSSL. Sourced by package.sh.
+# shellcheck disable=SC2154 # package.sh sets the variables.
+
+is_foreign() { [ "$architecture" != "$own_architecture" ]; }
+
+# Extracts Debian's arm64 JDK and its libraries into $sysroot. Nothing in them runs or is installed.
+create_sysroot() {
+  local link
+  need mmdebstrap "it downloads Debian's arm64 JDK" mmdebstrap
+  echo "trireme: downloading Debian's arm64 JDK to $sysroot ..." >&2
+  mkdir "$work/sysroot"
+  mmdebstrap --quiet --variant=extract --architectures=arm64 --include=openjdk-25-jdk-headless trixie - |
+    tar -x -C "$work/sysroot" ./usr/lib ./etc/java-25-openjdk
+  ln -s usr/lib "$work/sysroot/lib"
+  find "$work/sysroot" -lname '/*' | while IFS= read -r link; do
+    ln -sfnr "$work/sysroot$(readlink "$link")" "$link"
+  done
+  mv -T "$work/sysroot" "$sysroot"
+}
+
+# Sets $bundled_jdk, and the $emulator that runs its programs. jlink cannot link another JDK's modules.
+choose_jdk() {
+  emulator=(env)
+  [ -z "$bundled_jdk" ] || { is_jdk25 "$bundled_jdk" && grep -qx "OS_ARCH=\"$cpu\"" "$bundled_jdk/release"; } ||
+    fail "$bundled_jdk is not a JDK 25 for $architecture"
+  if is_foreign; then
+    need qemu-aarch64 "it runs the arm64 JDK" qemu-user
+    sysroot=${ARM64_ROOT:-$root/target/arm64-root}
+    [ -d "$sysroot" ] || create_sysroot
+    # The default processor has pointer authentication, which is very slow to emulate.
+    # shellcheck disable=SC2034
+    emulator=(qemu-aarch64 -cpu cortex-a72 -L "$sysroot")
+    : "${bundled_jdk:=$sysroot/usr/lib/jvm/java-25-openjdk-arm64}"
+  fi
+  : "${bundled_jdk:=$jdk}"
+}
+
+# replace_rocksdb JAR: the distribution's jar has only this machine's library.
+replace_rocksdb() {
+  local jar=$1 release=${1##*-}
+  maven -N dependency:unpack "-Dartifact=org.rocksdb:rocksdbjni:${release%.jar}" \
+    "-DoutputDirectory=$work/rocksdb" "-DmarkersDirectory=$work/markers"
+  find "$work/rocksdb" -name 'librocksdbjni-*' ! -name "$rocksdb_library" -delete
+  "$jdk/bin/jar" --create --no-manifest --file "$jar" -C "$work/rocksdb" .
+}
+
+# check_native_code TREE: requires that all of it is there and is for $architecture. Sets $glibc to the version that it needs.
+check_native_code() {
+  local tree=$1 file jar headers versions=
+  local libraries=("$rocksdb_library"
+    META-INF/native/lib{,org_apache_ratis_thirdparty_}netty_{tcnative_linux,transport_native_epoll}_"$netty_cpu.so")
+  mkdir "$work/native"
+  for jar in "$tree"/lib/{rocksdbjni-*,ratis-thirdparty-*,*-linux-*}.jar; do
+    (cd "$work/native" && "$jdk/bin/jar" --extract --file "$jar" "${libraries[@]}")
+  done
+  for file in "${libraries[@]/#/$work/native/}" "$tree"/runtime/{bin/*,lib/{jexec,jspawnhelper,*.so,server/*.so}}; do
+    headers=$(LC_ALL=C readelf --wide --file-header --segments --version-info "$file") ||
+      fail "the package lacks ${file##*/}"
+    grep -q "Machine:.*$elf_machine" <<<"$headers" || fail "${file##*/} is not for $architecture"
+    # A Raspberry Pi 5 has pages of 16 KiB, and some servers have 64 KiB.
+    if [ "$architecture" = arm64 ] && grep -qE '^ *LOAD .* 0x[0-9a-f]{1,4}$' <<<"$headers"; then
+      fail "${file##*/} does not load on a kernel with pages of 64 KiB"
+    fi
+    versions+=$(sed -n 's/.*Name: GLIBC_\([0-9][0-9.]*\).*/\1/p' <<<"$headers")$'\n'
+  done
+  glibc=$(sort -V <<<"$versions" | tail -n 1)
+  echo "trireme: the package needs glibc $glibc or later" >&2
+}
