@@ -179,7 +179,7 @@ run_all_tests() {
   start format "${maven_in_root[@]}" -N validate
   need_test_programs
   [[ $groups != *add-ons* ]] || need_add_on_programs
-  [[ $groups != *systemd* && $groups != *ceph* ]] || [ "$(id -u)" != 0 ] || need mmdebstrap "it builds Debian machines" mmdebstrap
+  [[ $groups != *systemd* && $groups != *ceph* && $groups != *arm64* ]] || [ "$(id -u)" != 0 ] || need mmdebstrap "it builds Debian machines" mmdebstrap
   # Debian has no S3 server, and not everybody has micromamba.
   PATH=$PATH:$PWD/target/tools/minio/bin
   (need_from_conda_forge minio minio-server) || exclude minio

@@ -27,7 +27,7 @@ final class NightlyScriptTest {
                 """
                 #!/bin/sh
                 echo "$@"
-                case $* in *-Pchaos*) exit 1 ;; esac
+                case $* in package*) touch "$*" ;; *-Pchaos*) exit 1 ;; esac
                 """);
         assertTrue(trireme.toFile().setExecutable(true));
     }
@@ -65,6 +65,7 @@ final class NightlyScriptTest {
                         "package passed",
                         "systemd passed",
                         "ceph passed",
+                        "arm64 passed",
                         "upgrade passed",
                         "power-cuts passed",
                         "random-faults passed",
