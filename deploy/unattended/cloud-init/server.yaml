@@ -15,6 +15,6 @@ packages: [curl]
 runcmd:
   - set -e
   - curl -fsSL --retry 10 --retry-all-errors -o /var/tmp/trireme.deb '${package_url}'
-  - DEBIAN_FRONTEND=noninteractive apt-get install -y -o DPkg::Lock::Timeout=600 --no-install-recommends /var/tmp/trireme.deb busybox-static
+  - DEBIAN_FRONTEND=noninteractive apt-get install -y -o DPkg::Lock::Timeout=600 --no-install-recommends /var/tmp/trireme.deb busybox-static wireguard-tools
   - rm /var/tmp/trireme.deb
   - systemctl enable --now trireme-setup@init

@@ -29,9 +29,10 @@
         dest: /etc/trireme-setup/trireme.deb
         mode: "0644"
 
-    - name: Install busybox for `trireme check`
+    - name: Install the programs for `trireme check` and WireGuard
       ansible.builtin.apt:
-        name: busybox-static
+        name: [busybox-static, wireguard-tools]
+        install_recommends: false
         cache_valid_time: 3600
 
     - name: Install the package

@@ -58,6 +58,8 @@ boot() {
   cd "$root"
   mount -t tmpfs -o mode=755 tmpfs dev
   cp -a /dev/{null,zero,full,random,urandom,tty} dev/
+  # wireguard-go needs this device.
+  [ ! -e /dev/net/tun ] || cp -a --parents /dev/net/tun .
   mount -t devpts -o X-mount.mkdir,newinstance,ptmxmode=666,gid=5 devpts dev/pts
   ln -s pts/ptmx dev/ptmx
 
