@@ -1,6 +1,9 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.AddonCluster.assertContains;
+import static io.trireme.deploy.AddonCluster.call;
+import static io.trireme.deploy.AddonCluster.eventually;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -8,17 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.trireme.api.codec.Json;
-import io.trireme.api.codec.YamlTrees;
 import io.trireme.client.ApiCall;
-import io.trireme.client.ApiClient;
-import io.trireme.client.ApiResponse;
-import io.trireme.client.http.HttpTransport;
-import io.trireme.client.http.HttpTransportConfig;
-import io.trireme.client.tls.TlsContexts;
-import io.trireme.deploy.cluster.LocalCluster;
 
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -32,18 +26,12 @@ import tools.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Duration;
-import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.Random;
-import java.util.TreeMap;
 
 /** {@code trireme addon} against three servers in this process. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -56,43 +44,16 @@ final class AddonsIT {
             "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations/";
 
     @TempDir private static Path directory;
-    private static LocalCluster cluster;
-    private static final Map<String, ControlPlane> servers = new TreeMap<>();
-    private static HttpTransport transport;
+    private static final AddonCluster cluster = new AddonCluster();
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = LocalCluster.forThisProcess(directory.resolve("cluster"), 3);
-        var addresses = new ArrayList<URI>();
-        for (var member : cluster.layout().servers()) {
-            start(member.name());
-            addresses.add(URI.create("https://" + member.api()));
-        }
-        var admin = cluster.admin();
-        transport =
-                new HttpTransport(
-                        HttpTransportConfig.of(
-                                addresses,
-                                TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key())));
-        eventually().until(() -> exists("/api/v1/namespaces/default/serviceaccounts/default"));
-        eventually()
-                .until(
-                        () ->
-                                new CommandRun().run(arguments("enable", "ingress", "--dry-run"))
-                                        == 0);
-    }
-
-    private static void start(String server) throws IOException {
-        var config = cluster.configuration(server, "--backup-interval=0", "--archive-retention=0");
-        servers.put(server, ControlPlane.open(config, InstantSource.system(), new SecureRandom()));
+        cluster.start(directory, 3);
     }
 
     @AfterAll
     static void stop() {
-        if (transport != null) {
-            transport.close();
-        }
-        servers.values().forEach(ControlPlane::close);
+        cluster.close();
     }
 
     @Test
@@ -137,23 +98,27 @@ final class AddonsIT {
         String widget = "/apis/example.com/v1/namespaces/shop/widgets/one";
         String settings = namespace + "/configmaps/settings";
 
-        assertContains("widget shop/one", addon(0, "add", file + "", "-n=shop", "--dry-run"));
-        assertFalse(exists(namespace));
-        addon(0, "add", file + "", "-n=shop", "--yes");
+        assertContains(
+                "widget shop/one", cluster.addon(0, "add", file + "", "-n=shop", "--dry-run"));
+        assertFalse(cluster.exists(namespace));
+        cluster.addon(0, "add", file + "", "-n=shop", "--yes");
         // The webhook would have rejected the Widget.
-        assertTrue(exists(widget) && exists(WEBHOOKS + "shop"));
+        assertTrue(cluster.exists(widget) && cluster.exists(WEBHOOKS + "shop"));
 
         write("shop.yaml", "{apiVersion: v1, kind: ConfigMap, metadata: {name: settings}}");
-        addon(0, "add", file + "", "-n=shop", "--yes");
-        assertFalse(exists(widget) || exists(WEBHOOKS + "shop"));
+        cluster.addon(0, "add", file + "", "-n=shop", "--yes");
+        assertFalse(cluster.exists(widget) || cluster.exists(WEBHOOKS + "shop"));
         for (String kept : List.of(namespace, claim, definition)) {
-            assertFalse(get(kept).path("metadata").has("deletionTimestamp"), kept);
+            assertFalse(cluster.get(kept).path("metadata").has("deletionTimestamp"), kept);
         }
-        assertContains("shop: persistentvolumeclaim shop/data was kept", addon(0, "list"));
+        assertContains("shop: persistentvolumeclaim shop/data was kept", cluster.addon(0, "list"));
 
-        addon(0, "remove", "shop", "--delete-data", "--yes");
-        assertFalse(exists(definition) || exists(namespace) || exists(settings));
-        assertFalse(addon(0, "list").contains("shop"));
+        cluster.addon(0, "remove", "shop", "--delete-data", "--yes");
+        assertFalse(
+                cluster.exists(definition)
+                        || cluster.exists(namespace)
+                        || cluster.exists(settings));
+        assertFalse(cluster.addon(0, "list").contains("shop"));
     }
 
     @Test
@@ -164,50 +129,57 @@ final class AddonsIT {
 
         assertContains(
                 "chart.yaml:1: Helm's pre-delete hooks are not applied",
-                addon(0, "add", file + "", "--yes"));
+                cluster.addon(0, "add", file + "", "--yes"));
 
-        assertTrue(exists(MAPS + "chart"));
-        assertFalse(exists(MAPS + "erase"));
-        assertContains("already has this change", addon(0, "add", file + "", "--yes"));
+        assertTrue(cluster.exists(MAPS + "chart"));
+        assertFalse(cluster.exists(MAPS + "erase"));
+        assertContains("already has this change", cluster.addon(0, "add", file + "", "--yes"));
     }
 
     @Test
     void objectThatOthersHaveReplacedIsNotPruned() throws Exception {
         Path file = write("replaced.yaml", configMap("replaced", "ours"));
-        addon(0, "add", file + "", "--yes");
+        cluster.addon(0, "add", file + "", "--yes");
         // An update that fails prunes nothing, and no longer repairs the ConfigMap.
         write("replaced.yaml", "{apiVersion: example.org/v1, kind: Absent, metadata: {name: a}}");
         assertContains(
                 "error: replaced.yaml:1: absent a: the cluster has no kind Absent",
-                addon(1, "add", file + "", "--yes"));
-        assertTrue(send("DELETE", MAPS + "replaced", "").success());
-        create(MAPS, "metadata: {name: replaced, labels: {trireme.io/addon: replaced}}");
+                cluster.addon(1, "add", file + "", "--name=replaced", "--yes"));
+        assertTrue(cluster.send("DELETE", MAPS + "replaced", "").success());
+        cluster.create(MAPS, "metadata: {name: replaced, labels: {trireme.io/addon: replaced}}");
 
-        assertContains("no longer belongs", addon(0, "remove", "replaced", "--yes"));
+        assertContains("no longer belongs", cluster.addon(0, "remove", "replaced", "--yes"));
 
-        assertTrue(exists(MAPS + "replaced"));
+        assertTrue(cluster.exists(MAPS + "replaced"));
     }
 
     @Test
     void secondAddonGetsAnObjectOnlyWhenTheFirstGivesItUp() throws Exception {
-        addon(0, "add", write("first.yaml", configMap("shared", "first")) + "", "--yes");
-        JsonNode before = get(MAPS + "shared");
+        cluster.addon(0, "add", write("first.yaml", configMap("shared", "first")) + "", "--yes");
+        JsonNode before = cluster.get(MAPS + "shared");
 
         assertContains(
                 "error: second.yaml:1: configmap default/shared: it belongs to the add-on first",
-                addon(1, "add", write("second.yaml", configMap("shared", "second")) + "", "--yes"));
-        assertEquals(before, get(MAPS + "shared"));
-        addon(0, "remove", "first", "--yes");
+                cluster.addon(
+                        1,
+                        "add",
+                        write("second.yaml", configMap("shared", "second")) + "",
+                        "--yes"));
+        assertEquals(before, cluster.get(MAPS + "shared"));
+        assertContains(
+                "pass --name first",
+                cluster.addon(0, "add", directory + "/second.yaml", "--dry-run"));
+        cluster.addon(0, "remove", "first", "--yes");
 
         eventually().until(() -> value("shared").equals("second"));
-        assertEquals(before.at("/metadata/uid"), get(MAPS + "shared").at("/metadata/uid"));
+        assertEquals(before.at("/metadata/uid"), cluster.get(MAPS + "shared").at("/metadata/uid"));
     }
 
     @Test
     void brokenAndHangingAddonsDoNotHoldUpOthers() throws Exception {
         try (var silent = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
             silent.setSoTimeout(120_000);
-            create(
+            cluster.create(
                     WEBHOOKS,
                     """
                 metadata: {name: silent}
@@ -227,28 +199,34 @@ final class AddonsIT {
                             configMap("fine", "a")
                                     + "---\n"
                                     + configMap("typo", "a").replace("\ndata", "\ndta"));
-            addon(1, "add", broken + "", "--yes");
-            addon(
+            assertContains("broken.yaml:6: ", cluster.addon(1, "add", broken + "", "--dry-run"));
+            assertContains("Nothing was changed", cluster.addon(1, "add", broken + "", "--yes"));
+            assertFalse(cluster.addon(0, "list").contains("broken"));
+            cluster.addon(1, "add", broken + "", "--yes", "--no-validate");
+            cluster.addon(
                     0,
                     "add",
                     write("hanging.yaml", configMap("hanging", "a")) + "",
                     "--yes",
+                    "--no-validate",
                     "--no-wait");
 
             try (var _ = silent.accept()) {
-                addon(0, "add", write("other.yaml", configMap("other", "a")) + "", "--yes");
-                assertEquals("PROGRESSING", status("hanging").path("phase").asString());
+                cluster.addon(0, "add", write("other.yaml", configMap("other", "a")) + "", "--yes");
+                assertEquals("PROGRESSING", cluster.status("hanging").path("phase").asString());
             }
         }
-        assertContains("broken: broken.yaml:6: configmap default/typo: ", addon(0, "list"));
-        assertContains(".dta", status("broken").at("/findings/0/message").asString());
+        assertContains("broken: broken.yaml:6: configmap default/typo: ", cluster.addon(0, "list"));
+        assertContains(".dta", cluster.status("broken").at("/findings/0/message").asString());
         eventually()
                 .untilAsserted(
                         () ->
                                 assertContains(
                                         "add-on broken has failed",
-                                        get("/trireme/v1/cluster").path("warnings").toString()));
-        addon(0, "remove", "hanging", "--yes");
+                                        cluster.get("/trireme/v1/cluster")
+                                                .path("warnings")
+                                                .toString()));
+        cluster.addon(0, "remove", "hanging", "--yes");
     }
 
     /** Last, since it leaves two servers. */
@@ -266,31 +244,35 @@ final class AddonsIT {
                     .append(configMap("large-" + i, Base64.getEncoder().encodeToString(noise)));
         }
         Path file = write("large.yaml", text.toString());
-        addon(0, "add", file + "", "--yes");
-        JsonNode secret = get("/api/v1/namespaces/default/secrets/s");
-        JsonNode large = get(MAPS + "large-0").path("metadata");
-        String leader = get("/trireme/v1/leaders").at("/store/leader").asString();
+        cluster.addon(0, "add", file + "", "--yes");
+        JsonNode secret = cluster.get("/api/v1/namespaces/default/secrets/s");
+        JsonNode large = cluster.get(MAPS + "large-0").path("metadata");
+        String leader = cluster.get("/trireme/v1/leaders").at("/store/leader").asString();
 
-        servers.remove(leader).close();
+        cluster.stop(leader);
         eventually()
                 .until(
                         () ->
-                                send("PUT", MAPS + "drifting", configMap("drifting", "wrong"))
+                                cluster.send(
+                                                "PUT",
+                                                MAPS + "drifting",
+                                                configMap("drifting", "wrong"))
                                         .success());
-        assertTrue(send("DELETE", MAPS + "large-2", "").success());
+        assertTrue(cluster.send("DELETE", MAPS + "large-2", "").success());
 
-        eventually().until(() -> value("drifting").equals("right") && exists(MAPS + "large-2"));
-        assertNotEquals(leader, get("/trireme/v1/leaders").at("/store/leader").asString());
-        assertEquals(secret, get("/api/v1/namespaces/default/secrets/s"));
-        assertEquals(large, get(MAPS + "large-0").path("metadata"));
+        eventually()
+                .until(() -> value("drifting").equals("right") && cluster.exists(MAPS + "large-2"));
+        assertNotEquals(leader, cluster.get("/trireme/v1/leaders").at("/store/leader").asString());
+        assertEquals(secret, cluster.get("/api/v1/namespaces/default/secrets/s"));
+        assertEquals(large, cluster.get(MAPS + "large-0").path("metadata"));
         write("large.yaml", small);
-        addon(0, "add", file + "", "--yes");
-        assertFalse(exists(MAPS + "large-0"));
+        cluster.addon(0, "add", file + "", "--yes");
+        assertFalse(cluster.exists(MAPS + "large-0"));
     }
 
     @Test
     void onlyAnAdministratorMayUseTheRoutes() throws Exception {
-        create(
+        cluster.create(
                 RBAC + "clusterroles/",
                 """
             metadata: {name: almost}
@@ -299,12 +281,12 @@ final class AddonsIT {
               - {apiGroups: [''], resources: [secrets, configmaps], verbs: ['*']}
             """);
         for (String role : List.of("almost", "cluster-admin")) {
-            create(
+            cluster.create(
                     RBAC + "clusterrolebindings/",
                     "{metadata: {name: user-%1$s}, roleRef: {kind: ClusterRole, name: %1$s}, subjects: [{kind: User, name: %1$s}]}"
                             .formatted(role));
         }
-        var admin = new ApiClient(transport);
+        var admin = cluster.client();
         String route = "/trireme/v1/addons";
 
         eventually()
@@ -348,47 +330,105 @@ final class AddonsIT {
         String deployment = "/apis/apps/v1/namespaces/trireme-ingress/deployments/traefik";
         assertContains(
                 "is not in load-balancer-pool",
-                addon(1, "enable", "ingress", "--address=192.0.2.1"));
+                cluster.addon(1, "enable", "ingress", "--address=192.0.2.1"));
 
-        addon(0, "enable", "ingress", "--address=203.0.113.7", "--yes", "--no-wait");
-        addon(0, "enable", "ingress", "--image=example.com/traefik:1", "--yes", "--no-wait");
+        cluster.addon(
+                0,
+                "enable",
+                "ingress",
+                "--address=203.0.113.7",
+                "--read-timeout=10m",
+                "--yes",
+                "--no-wait");
+        cluster.addon(
+                0, "enable", "ingress", "--image=example.com/traefik:1", "--yes", "--no-wait");
         eventually()
-                .untilAsserted(() -> assertContains("example.com/traefik:1", get(deployment) + ""));
+                .untilAsserted(
+                        () ->
+                                assertContains(
+                                        "example.com/traefik:1", cluster.get(deployment) + ""));
         eventually()
                 .untilAsserted(
                         () ->
                                 assertContains(
                                         "203.0.113.7",
-                                        get("/api/v1/namespaces/trireme-ingress/services/traefik")
+                                        cluster.get(
+                                                                "/api/v1/namespaces/trireme-ingress/services/traefik")
                                                         .path("status")
                                                 + ""));
-        assertFalse(get(deployment).toString().contains("kubernetesGateway"));
-        for (String kind :
-                List.of(
-                        "GatewayClass:gatewayclasses",
-                        "Gateway:gateways",
-                        "HTTPRoute:httproutes")) {
-            create(
-                    DEFINITIONS,
-                    """
-                metadata:
-                  name: %2$s.gateway.networking.k8s.io
-                  annotations: {api-approved.kubernetes.io: unapproved}
-                spec:
-                  group: gateway.networking.k8s.io
-                  scope: Cluster
-                  names: {kind: %1$s, plural: %2$s}
-                  versions:
-                    - {name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
-                """
-                            .formatted(kind.split(":", 2)[0], kind.split(":", 2)[1]));
+        assertContains(
+                "websecure.transport.respondingTimeouts.readTimeout=10m",
+                cluster.get(deployment) + "");
+        for (String kind : List.of("GatewayClass", "Gateway", "HTTPRoute", "GRPCRoute")) {
+            defineGatewayKind(kind, "v1");
         }
+        defineGatewayKind("ReferenceGrant", "v1beta1");
+        eventually()
+                .untilAsserted(
+                        () ->
+                                assertContains(
+                                        "also has TLSRoute v1, BackendTLSPolicy v1.",
+                                        cluster.addon(0, "list")));
+        assertFalse(cluster.get(deployment).toString().contains("kubernetesGateway"));
+        defineGatewayKind("TLSRoute", "v1");
+        defineGatewayKind("BackendTLSPolicy", "v1");
 
         eventually()
-                .until(() -> exists("/apis/gateway.networking.k8s.io/v1/gatewayclasses/traefik"));
-        assertContains("kubernetesGateway", get(deployment).toString());
-        addon(0, "disable", "ingress", "--yes");
-        assertFalse(exists(deployment));
+                .until(
+                        () ->
+                                cluster.exists(
+                                        "/apis/gateway.networking.k8s.io/v1/gatewayclasses/traefik"));
+        assertContains("kubernetesGateway", cluster.get(deployment).toString());
+        cluster.addon(0, "disable", "ingress", "--yes");
+        assertFalse(cluster.exists(deployment));
+    }
+
+    @Test
+    void namespaceIsCreatedAndRememberedAndAChangedJobIsReplaced() throws Exception {
+        String job =
+                "{apiVersion: batch/v1, kind: Job, metadata: {name: check}, spec: {suspend: true, template: {spec: {restartPolicy: Never, containers: [{name: c, image: '%s'}]}}}}";
+        cluster.addon(
+                0, "add", write("install.yaml", job.formatted("app:1")) + "", "-n=jobs", "--yes");
+
+        assertContains(
+                "it runs again",
+                cluster.addon(
+                        0, "add", write("install.yaml", job.formatted("app:2")) + "", "--yes"));
+        assertContains(
+                "image: Required value",
+                cluster.addon(
+                        1,
+                        "add",
+                        write("install.yaml", job.formatted("")) + "",
+                        "--yes",
+                        "--no-validate"));
+        assertContains(
+                "--name install to replace it",
+                cluster.addon(
+                        1,
+                        "add",
+                        write("install.yaml", configMap("unrelated", "a")) + "",
+                        "--yes"));
+
+        assertContains("app:2", cluster.get("/apis/batch/v1/namespaces/jobs/jobs/check") + "");
+    }
+
+    private static void defineGatewayKind(String kind, String version) throws InterruptedException {
+        String plural = kind.toLowerCase(Locale.ROOT) + (kind.endsWith("s") ? "es" : "s");
+        cluster.create(
+                DEFINITIONS,
+                """
+            metadata:
+              name: %2$s.gateway.networking.k8s.io
+              annotations: {api-approved.kubernetes.io: unapproved}
+            spec:
+              group: gateway.networking.k8s.io
+              scope: Cluster
+              names: {kind: %1$s, plural: %2$s}
+              versions:
+                - {name: %3$s, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
+            """
+                        .formatted(kind, plural, version));
     }
 
     private static String configMap(String name, String value) {
@@ -400,70 +440,7 @@ final class AddonsIT {
         return Files.writeString(directory.resolve(name), text);
     }
 
-    private static String[] arguments(String... arguments) {
-        var all = new ArrayList<>(List.of("addon", "--dir=" + cluster.folder()));
-        all.addAll(List.of(arguments));
-        return all.toArray(String[]::new);
-    }
-
-    /** Runs the command, and returns all that it printed. */
-    private static String addon(int exitCode, String... arguments) {
-        var command = new CommandRun();
-        int actual = command.run(arguments(arguments));
-        String printed = command.out.toString() + command.err;
-        assertEquals(exitCode, actual, printed);
-        return printed;
-    }
-
-    private static JsonNode status(String name) {
-        return Json.parse(addon(0, "list", "-o=json").getBytes(UTF_8))
-                .path("addons")
-                .valueStream()
-                .filter(one -> one.path("name").asString().equals(name))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private static ApiCall call(String method, String path, String yaml) {
-        byte[] body =
-                yaml.isEmpty()
-                        ? new byte[0]
-                        : Json.write(YamlTrees.parse(yaml.getBytes(UTF_8)).value());
-        return new ApiCall(
-                method, path, new TreeMap<>(Map.of("content-type", "application/json")), body);
-    }
-
-    private static ApiResponse send(String method, String path, String yaml)
-            throws InterruptedException {
-        return transport.call(call(method, path, yaml));
-    }
-
-    private static void create(String collection, String yaml) throws InterruptedException {
-        var response = send("POST", collection.substring(0, collection.length() - 1), yaml);
-        assertEquals(201, response.status(), () -> new String(response.body(), UTF_8));
-    }
-
-    private static JsonNode get(String path) throws InterruptedException {
-        var response = transport.call(ApiCall.get(path));
-        assertEquals(200, response.status(), path);
-        return Json.parse(response.body());
-    }
-
-    private static boolean exists(String path) throws InterruptedException {
-        int status = transport.call(ApiCall.get(path)).status();
-        assertTrue(status == 200 || status == 404, () -> status + " for " + path);
-        return status == 200;
-    }
-
     private static String value(String configMap) throws InterruptedException {
-        return get(MAPS + configMap).at("/data/key").asString();
-    }
-
-    private static void assertContains(String part, String text) {
-        assertTrue(text.contains(part), text);
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(Duration.ofMinutes(2)).ignoreExceptions();
+        return cluster.get(MAPS + configMap).at("/data/key").asString();
     }
 }

@@ -69,6 +69,9 @@ final class CommandConventionsTest {
             names(
                     "token create --server, pki --server, kubeconfig --server, recover --address, agent --token");
 
+    /** These are spelled as in Helm. */
+    private static final Set<String> HELM_FLAGS = names("addon add -f, addon add --version");
+
     private static final CommandLine ROOT = Trireme.commandLine();
 
     @Test
@@ -147,7 +150,8 @@ final class CommandConventionsTest {
         for (CommandSpec command : runnable().toList()) {
             for (OptionSpec option : Commands.options(command)) {
                 for (String flag : option.names()) {
-                    if (!RELEASED_EXCEPTIONS.contains(name(command) + " " + flag)) {
+                    if (!union(RELEASED_EXCEPTIONS, HELM_FLAGS)
+                            .contains(name(command) + " " + flag)) {
                         formats.computeIfAbsent(flag, _ -> new TreeMap<>())
                                 .put(format(option), name(command));
                     }

@@ -2,10 +2,8 @@ package io.trireme.deploy.command;
 
 import io.trireme.deploy.addons.AddonRoutes;
 import io.trireme.deploy.addons.AddonStatus;
-import io.trireme.deploy.addons.Addons;
 import io.trireme.deploy.addons.Change;
 import io.trireme.deploy.addons.IngressAddon;
-import io.trireme.deploy.addons.ManifestFiles;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.status.StatusTable;
 
@@ -16,7 +14,6 @@ import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -34,48 +31,42 @@ public final class AddonCommand extends CommandGroup {
 
     @Mixin private ClusterTarget cluster;
 
+    /** The standard flags without {@code --version}, which is the chart's in {@code add}. */
+    static final class HelpFlags {
+        @Option(
+                names = {"-h", "--help"},
+                usageHelp = true,
+                description = "Show this help message and exit.")
+        boolean help;
+
+        @Option(names = "-V", versionHelp = true, hidden = true)
+        boolean version;
+    }
+
     @Command(
             name = "add",
             description = {
-                "Stores manifests as an add-on, or replaces those of an add-on, and waits until it is healthy.",
+                "Stores manifests or a Helm chart as an add-on, or updates that add-on, and waits until it is healthy.",
                 "The cluster applies them, repairs changes, and deletes the objects that a later version lacks."
-            },
-            mixinStandardHelpOptions = true)
+            })
     int add(
-            @Parameters(
-                            paramLabel = "FILE|DIR",
-                            description =
-                                    "YAML or JSON, a directory of such files, or - for the standard input")
-                    Path source,
+            @Mixin AddonSource source,
+            @Mixin HelpFlags help,
             @Option(
-                            names = "--name",
-                            paramLabel = "NAME",
-                            description =
-                                    "the add-on's name (default: that of the file or directory)")
-                    Optional<String> name,
-            @Option(
-                            names = {"-n", "--namespace"},
-                            paramLabel = "NAME",
-                            defaultValue = "default",
-                            description =
-                                    "for the objects that name none (default: ${DEFAULT-VALUE})")
-                    String namespace,
+                            names = "--no-validate",
+                            description = "store the add-on without the API server's dry run")
+                    boolean noValidate,
             @Option(names = "--delete-data", description = "when pruning, " + DELETE_DATA)
                     boolean deleteData,
             @Mixin AddonOptions options)
             throws IOException, InterruptedException {
-        boolean piped = source.toString().equals("-");
-        if (piped && name.isEmpty()) {
-            throw new ConfigException("manifests from the standard input need --name");
+        if (source.asksForVersion()) {
+            spec.commandLine().printVersionHelp(out());
+            return 0;
         }
-        String addon = name.orElseGet(() -> ManifestFiles.name(source));
-        Addons.requireValidName(addon);
-        String manifests =
-                piped
-                        ? ManifestFiles.pack(System.in, namespace)
-                        : ManifestFiles.pack(source, namespace);
-        String origin = piped ? "stdin" : source.toAbsolutePath().normalize().toString();
-        return options.run(cluster, Change.add(addon, origin, manifests, deleteData));
+        options.requireValid();
+        Change change = source.read(cluster, deleteData, options::note);
+        return options.run(cluster, change.with(Change.VALIDATE, !noValidate));
     }
 
     @Command(
@@ -139,12 +130,27 @@ public final class AddonCommand extends CommandGroup {
                             names = "--keep-objects",
                             description = "delete no object, and only stop managing them")
                     boolean keepObjects,
+            @Option(
+                            names = "--hooks",
+                            negatable = true,
+                            description =
+                                    "run a chart's delete hooks, which may erase data (default: with --delete-data)")
+                    Optional<Boolean> hooks,
             @Mixin AddonOptions options)
             throws IOException, InterruptedException {
         if (keepObjects && deleteData) {
             throw new ConfigException("pass --keep-objects or --delete-data, not both");
         }
-        return options.run(cluster, Change.remove(name, keepObjects, deleteData));
+        if (hooks.orElse(false)) {
+            if (keepObjects) {
+                throw new ConfigException("pass --keep-objects or --hooks, not both");
+            }
+            requireUpgraded("--hooks", name);
+        }
+        return options.run(
+                cluster,
+                Change.remove(name, keepObjects, deleteData)
+                        .with(Change.HOOKS, hooks.orElse(deleteData)));
     }
 
     @Command(
@@ -177,6 +183,12 @@ public final class AddonCommand extends CommandGroup {
                             description = "the number of pods (default: 2)")
                     Optional<String> replicas,
             @Option(
+                            names = "--read-timeout",
+                            paramLabel = "DURATION",
+                            description =
+                                    "the time for receiving a request with its body; 0 for no limit (default: 60s)")
+                    Optional<String> readTimeout,
+            @Option(
                             names = "--external-load-balancer",
                             negatable = true,
                             description =
@@ -189,6 +201,10 @@ public final class AddonCommand extends CommandGroup {
         image.ifPresent(value -> given.put(IngressAddon.IMAGE, value.strip()));
         replicas.ifPresent(value -> given.put(IngressAddon.REPLICAS, value.strip()));
         external.ifPresent(value -> given.put(IngressAddon.EXTERNAL, value ? "true" : ""));
+        if (readTimeout.isPresent()) {
+            requireUpgraded("--read-timeout", name);
+            given.put(IngressAddon.READ_TIMEOUT, readTimeout.get().strip());
+        }
         return options.run(cluster, Change.enable(name, given));
     }
 
@@ -203,5 +219,11 @@ public final class AddonCommand extends CommandGroup {
             @Mixin AddonOptions options)
             throws IOException, InterruptedException {
         return options.run(cluster, Change.remove(name, false, deleteData));
+    }
+
+    private void requireUpgraded(String flag, String addon)
+            throws IOException, InterruptedException {
+        AddonRoutes.Context.requireUpgraded(
+                flag, AddonOptions.context(cluster, addon).outdatedServers());
     }
 }

@@ -8,6 +8,7 @@ import io.trireme.deploy.addons.AddonStatus.Phase;
 import io.trireme.deploy.addons.Change;
 import io.trireme.deploy.addons.IngressAddon;
 import io.trireme.deploy.admin.AdminClient;
+import io.trireme.deploy.admin.ClientErrorException;
 import io.trireme.deploy.status.StatusTable;
 import io.trireme.deploy.wait.Wait;
 
@@ -25,6 +26,9 @@ import java.util.function.Consumer;
 
 /** The options and the course of a command that changes an add-on. */
 final class AddonOptions {
+    /** A dry run waits for webhooks, and large CRDs take seconds each. */
+    private static final Duration VALIDATION_TIMEOUT = Duration.ofMinutes(1);
+
     @Mixin private ChangeOptions options;
     @Mixin private Prompt prompt;
 
@@ -43,16 +47,48 @@ final class AddonOptions {
      */
     private record Report(Change.Plan plan, Optional<AddonStatus> addon) {}
 
+    void requireValid() {
+        options.requireValid();
+    }
+
+    void note(String line) {
+        display.progress(line);
+    }
+
+    static AddonRoutes.Context context(ClusterTarget cluster, String addon)
+            throws IOException, InterruptedException {
+        try (AdminClient client = cluster.client()) {
+            return Retry.call(
+                    () ->
+                            client.post(
+                                    AddonRoutes.CONTEXT,
+                                    new AddonRoutes.Named(addon),
+                                    AddonRoutes.Context.class));
+        } catch (ClientErrorException e) {
+            if (!e.isUnknownRoute()) {
+                throw e;
+            }
+            return new AddonRoutes.Context(Optional.empty(), false, false, List.of("the servers"));
+        }
+    }
+
     /** Prints the plan, asks, stores the change and waits for it. Returns the exit code. */
     int run(ClusterTarget cluster, Change change) throws IOException, InterruptedException {
         options.requireValid();
-        try (AdminClient client = cluster.client()) {
-            Change.Plan plan = plan(client, change);
+        try (AdminClient client = cluster.client();
+                AdminClient patient = cluster.client(VALIDATION_TIMEOUT)) {
+            Change.Plan plan = plan(change.flag(Change.VALIDATE, false) ? patient : client, change);
             display.result("Cluster: " + cluster.name());
             print(change, plan);
-            if (options.dryRun) {
+            boolean invalid =
+                    plan.steps().stream()
+                            .anyMatch(step -> step.action().equals(Change.Step.INVALID));
+            if (invalid) {
+                display.result("The plan has invalid objects. Nothing was changed.");
+            }
+            if (options.dryRun || invalid) {
                 display.report(new Report(plan, Optional.empty()));
-                return 0;
+                return invalid ? 1 : 0;
             }
             String version = plan.version();
             if (plan.needed()) {
@@ -160,7 +196,13 @@ final class AddonOptions {
                             + (phase == Phase.FAILED
                                     ? " has failed."
                                     : " is not done within --wait.")
-                            + " The cluster keeps trying.");
+                            + (last.get().findings().stream()
+                                            .anyMatch(
+                                                    one ->
+                                                            one.message()
+                                                                    .endsWith(Finding.NOT_RETRIED))
+                                    ? ""
+                                    : " The cluster keeps trying."));
             return 1;
         }
         display.result(addon + " is healthy.");

@@ -35,7 +35,8 @@ final class InitAddons {
             String name = ManifestFiles.name(source);
             Addons.requireValidName(name);
             String origin = source.toAbsolutePath().normalize().toString();
-            var change = Change.add(name, origin, ManifestFiles.pack(source, "default"), false);
+            var change =
+                    Change.add(name, origin, ManifestFiles.read(source).pack("default"), false);
             if (changes.put(name, change) != null) {
                 throw new ConfigException(
                         "two add-ons would be named " + name + "; rename " + source);

@@ -60,7 +60,8 @@ final class AddonChanges implements Feature {
                         server.objects(),
                         BuiltInKinds::definitions,
                         () -> new ApiClient(server.transport()),
-                        Optional.empty());
+                        Optional.empty(),
+                        List::of);
         server.addRoutes(new AddonRoutes(addons)::before);
         server.sources().add(addons);
         server.whenReady(() -> server.own(addons.start(server::leads)));
@@ -96,12 +97,12 @@ final class AddonChanges implements Feature {
         return Change.add(
                 NAME,
                 source,
-                ManifestFiles.pack(
-                        new ByteArrayInputStream(
-                                MANIFESTS
-                                        .replace("VERSION", source)
-                                        .getBytes(StandardCharsets.UTF_8)),
-                        NAME),
+                ManifestFiles.read(
+                                new ByteArrayInputStream(
+                                        MANIFESTS
+                                                .replace("VERSION", source)
+                                                .getBytes(StandardCharsets.UTF_8)))
+                        .pack(NAME),
                 false);
     }
 

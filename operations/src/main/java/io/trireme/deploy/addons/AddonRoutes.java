@@ -5,10 +5,12 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.User;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.operations.JsonRoute;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /** The routes of add-ons. The server passes only an administrator's requests to them. */
 public record AddonRoutes(Addons addons) {
@@ -21,6 +23,34 @@ public record AddonRoutes(Addons addons) {
     /** POST returns the {@link Change.Plan} of a {@link Change}, and changes nothing. */
     public static final String PLAN = ADDONS + "/plan";
 
+    /** POST returns the {@link Context} of a {@link Named} add-on, which need not exist. */
+    public static final String CONTEXT = ADDONS + "/context";
+
+    /** An add-on's name. */
+    public record Named(String name) {}
+
+    /**
+     * The facts that a command needs before it reads files or renders a chart.
+     *
+     * @param installed whether the next change is an upgrade
+     * @param hasValues whether its chart was rendered with values
+     * @param outdatedServers those that run release 0.3.0
+     */
+    public record Context(
+            Optional<String> namespace,
+            boolean installed,
+            boolean hasValues,
+            List<String> outdatedServers) {
+        /** Rejects a feature that such servers would ignore. */
+        public static void requireUpgraded(String feature, List<String> outdatedServers) {
+            if (!outdatedServers.isEmpty()) {
+                throw new RejectedException(
+                        "%s needs a newer build on %s; run `trireme upgrade apply` first. Nothing was changed"
+                                .formatted(feature, String.join(", ", outdatedServers)));
+            }
+        }
+    }
+
     /** All add-ons, by name. */
     public record Listing(List<AddonStatus> addons) {}
 
@@ -28,7 +58,7 @@ public record AddonRoutes(Addons addons) {
     public ApiHandler before(ApiHandler others) {
         return (request, info, user) ->
                 switch (request.path()) {
-                    case ADDONS, PLAN -> JsonRoute.reply(() -> handle(request, user));
+                    case ADDONS, PLAN, CONTEXT -> JsonRoute.reply(() -> handle(request, user));
                     default -> others.handle(request, info, user);
                 };
     }
@@ -37,6 +67,7 @@ public record AddonRoutes(Addons addons) {
         return switch (request.method() + " " + request.path()) {
             case "GET " + ADDONS -> new Listing(addons.list());
             case "POST " + PLAN -> addons.plan(JsonRoute.body(request, Change.class));
+            case "POST " + CONTEXT -> addons.context(JsonRoute.body(request, Named.class).name());
             case "POST " + ADDONS -> {
                 addons.submit(JsonRoute.body(request, Change.Submission.class), user.name());
                 yield new Listing(addons.list());

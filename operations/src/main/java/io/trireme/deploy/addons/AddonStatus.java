@@ -36,13 +36,21 @@ public record AddonStatus(
      * @param file empty, with line 0, if it is not about a manifest
      */
     public record Finding(Phase phase, String file, int line, String object, String message) {
+        /** The end of a failed hook's message. */
+        public static final String NOT_RETRIED = "; it is not retried until you repeat the command";
+
         private static final int MESSAGE_LENGTH_MAX = 1_000;
 
         /** A message may quote a manifest or a webhook, so it is cut to one plain line. */
         public Finding {
             message = message.replaceAll("[\\p{Cc}\\s]+", " ").strip();
             if (message.length() > MESSAGE_LENGTH_MAX) {
-                message = message.substring(0, MESSAGE_LENGTH_MAX - 3) + "...";
+                // The reason follows the rejected value.
+                int half = MESSAGE_LENGTH_MAX / 2;
+                message =
+                        message.substring(0, half - 3)
+                                + "..."
+                                + message.substring(message.length() - half);
             }
         }
 
@@ -60,7 +68,7 @@ public record AddonStatus(
         }
 
         public String describe() {
-            return (file.isEmpty() ? "" : file + ":" + line + ": ")
+            return (file.isEmpty() ? "" : Manifest.place(file, line) + ": ")
                     + (object.isEmpty() ? "" : object + ": ")
                     + message;
         }

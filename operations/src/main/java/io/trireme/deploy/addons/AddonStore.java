@@ -31,14 +31,15 @@ import java.util.TreeMap;
 
 /**
  * The add-ons' keys in the store. Each add-on has three: its spec and its manifests, which the
- * operator writes together, and its state, which the leader writes. All are encrypted, since errors
- * and digests can reveal a Secret too.
+ * operator writes together, and its state, which the leader writes. A chart also has a queue of
+ * hooks, which both write. All are encrypted, since errors and digests can reveal a Secret too.
  */
 record AddonStore(Store store) {
     private static final String PREFIX = Encryption.LIKE_SECRETS + "addons:";
     private static final String SPEC = PREFIX + "spec:";
     private static final String MANIFESTS = PREFIX + "manifests:";
     private static final String STATE = PREFIX + "state:";
+    private static final String HOOKS = PREFIX + "hooks:";
 
     /** Every write that adds to an inventory compares and rewrites this key. */
     private static final Bytes CLAIMS = Bytes.utf8("/trireme/addons/claims");
@@ -51,7 +52,7 @@ record AddonStore(Store store) {
             Bytes.utf8("/trireme/fences/" + FENCE_NAMESPACE + "/" + FENCE_NAME);
 
     /**
-     * @param digest of the packed manifests
+     * @param digest of the packed manifests; empty for a removal that does not need them
      */
     record Spec(
             String version,
@@ -163,19 +164,48 @@ record AddonStore(Store store) {
         return new Stored<>(states, claims);
     }
 
-    /**
-     * @param manifests empty for a removal, which deletes them
-     * @return whether the spec still had the given revision
-     */
-    boolean submit(String name, Revision before, Spec spec, String manifests) {
+    /** {@link HookQueue#NONE} unless the queue is readable, and belongs to that version. */
+    Stored<HookQueue> hooks(String name, String version) {
+        Optional<KeyValue> entry = find(key(HOOKS, name), Consistency.LINEARIZABLE);
+        return new Stored<>(
+                entry.flatMap(one -> decode(one, HookQueue.class))
+                        .filter(queue -> queue.version().equals(version))
+                        .orElse(HookQueue.NONE),
+                entry.map(KeyValue::modified).orElse(Revision.ZERO));
+    }
+
+    /** Returns the new revision, or nothing if the fence or the queue was no longer current. */
+    Optional<Revision> writeHooks(Fence fence, String name, Stored<HookQueue> next) {
+        var outcome =
+                store.commitOverQuota(
+                        new Transaction(
+                                List.of(
+                                        holds(fence),
+                                        new Compare.ModRevision(key(HOOKS, name), next.revision())),
+                                List.of(put(key(HOOKS, name), next.value())),
+                                List.of()));
+        return outcome.succeeded() ? Optional.of(outcome.revision()) : Optional.empty();
+    }
+
+    /** Returns whether the spec and the queue still had the given revisions. */
+    boolean submit(String name, Revision specBefore, Revision hooksBefore, Draft draft) {
+        Spec spec = draft.spec();
+        var writes = new ArrayList<>(List.of(put(key(SPEC, name), spec)));
+        writes.add(
+                draft.hooks().equals(HookQueue.NONE)
+                        ? delete(HOOKS, name)
+                        : put(key(HOOKS, name), draft.hooks()));
+        if (!spec.removes()) {
+            writes.add(put(key(MANIFESTS, name), new Packed(draft.manifests())));
+        } else if (spec.digest().isEmpty()) {
+            writes.add(delete(MANIFESTS, name));
+        }
         var transaction =
                 new Transaction(
-                        List.of(new Compare.ModRevision(key(SPEC, name), before)),
                         List.of(
-                                put(key(SPEC, name), spec),
-                                spec.removes()
-                                        ? delete(MANIFESTS, name)
-                                        : put(key(MANIFESTS, name), new Packed(manifests))),
+                                new Compare.ModRevision(key(SPEC, name), specBefore),
+                                new Compare.ModRevision(key(HOOKS, name), hooksBefore)),
+                        writes,
                         List.of());
         return (spec.removes() ? store.commitOverQuota(transaction) : store.commit(transaction))
                 .succeeded();
@@ -213,7 +243,11 @@ record AddonStore(Store store) {
                                 List.of(
                                         holds(fence),
                                         new Compare.ModRevision(key(SPEC, name), spec)),
-                                List.of(delete(SPEC, name), delete(STATE, name)),
+                                List.of(
+                                        delete(SPEC, name),
+                                        delete(STATE, name),
+                                        delete(MANIFESTS, name),
+                                        delete(HOOKS, name)),
                                 List.of()))
                 .succeeded();
     }

@@ -82,11 +82,21 @@ final class AddonSync {
 
     /** Returns whether all manifests are applied. */
     boolean apply(List<Manifest> manifests, String namespace) throws InterruptedException {
+        boolean applied = applyFirst(manifests, namespace);
+        if (applied) {
+            parts.applier().retain(wanted.keySet());
+        }
+        return applied;
+    }
+
+    /** As {@link #apply}, for some of the manifests that it will get. */
+    boolean applyFirst(List<Manifest> manifests, String namespace) throws InterruptedException {
+        wanted.clear();
         for (Stage stage : Stage.values()) {
             var targets = new ArrayList<Target>();
             for (Manifest manifest : manifests) {
                 if (Stage.of(manifest.written()) == stage) {
-                    resolve(manifest, namespace).ifPresent(targets::add);
+                    findTarget(manifest, namespace).filter(this::want).ifPresent(targets::add);
                 }
             }
             int before = findings.size();
@@ -97,7 +107,6 @@ final class AddonSync {
                 return false;
             }
         }
-        parts.applier().retain(wanted.keySet());
         return true;
     }
 
@@ -116,8 +125,20 @@ final class AddonSync {
                 .forEach(contested::add);
     }
 
-    private Optional<Target> resolve(Manifest manifest, String namespace)
-            throws InterruptedException {
+    private boolean want(Target target) {
+        Manifest other = wanted.putIfAbsent(target.object(), target.manifest());
+        if (other != null) {
+            error(
+                    Finding.of(
+                            target.manifest(),
+                            target.object(),
+                            Health.failed("also defined at " + other.place())));
+        }
+        return other == null;
+    }
+
+    /** Records an error if the kind is not served. */
+    Optional<Target> findTarget(Manifest manifest, String namespace) throws InterruptedException {
         ObjectRef written = manifest.written();
         Optional<Resource> resource;
         try {
@@ -139,13 +160,7 @@ final class AddonSync {
             error(Finding.of(manifest, written, health));
             return Optional.empty();
         }
-        ObjectRef object = manifest.ref(resource.get().namespaced(), namespace);
-        Manifest other = wanted.putIfAbsent(object, manifest);
-        if (other != null) {
-            error(Finding.of(manifest, object, Health.failed("also defined at " + other.place())));
-            return Optional.empty();
-        }
-        return Optional.of(new Target(manifest, resource.get(), object));
+        return Optional.of(new Target(manifest, resource.get(), namespace));
     }
 
     /** Adds objects to the stored inventory, and returns those that no other add-on has. */
@@ -201,6 +216,13 @@ final class AddonSync {
                 }
             }
         }
+    }
+
+    /** Keeps an object that has become a hook from being pruned. Call it after {@link #apply}. */
+    void releaseHooks(Bundle bundle) {
+        inventory
+                .keySet()
+                .removeIf(object -> !wanted.containsKey(object) && bundle.hasHook(object));
     }
 
     /** Deletes what the manifests no longer have. A stage is gone before the one below begins. */
@@ -301,22 +323,24 @@ final class AddonSync {
         stored = new Stored<>(next, revision.orElseThrow(OutdatedException::new));
     }
 
-    private void requireCurrent() {
+    void requireCurrent() {
         if (superseded.getAsBoolean()) {
             throw new OutdatedException();
         }
     }
 
-    private void error(Finding finding) {
+    void report(Finding finding) {
+        findings.add(finding);
+    }
+
+    void error(Finding finding) {
         findings.add(finding);
         errors = true;
     }
 
-    private Health healthAfter(ApiClientException e) {
-        // An apply reports a field that the schema lacks with 500.
-        boolean invalid = e.getMessage().startsWith("failed to create typed patch object");
+    Health healthAfter(ApiClientException e) {
         boolean mayPass =
-                (e.code() >= 500 && !invalid)
+                (e.code() >= 500 && !Validator.isSchemaError(e))
                         || e.isConflict()
                         || e.isTooManyRequests()
                         || e.isNamespaceTerminating();

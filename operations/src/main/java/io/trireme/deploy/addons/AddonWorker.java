@@ -4,9 +4,11 @@ import io.trireme.api.GroupVersionKind;
 import io.trireme.api.text.Sha256;
 import io.trireme.deploy.addons.AddonStatus.Phase;
 import io.trireme.deploy.addons.AddonStore.Spec;
+import io.trireme.deploy.addons.AddonStore.Stored;
 import io.trireme.deploy.addons.AddonSync.OutdatedException;
 import io.trireme.deploy.addons.Change.Action;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.store.Revision;
 import io.trireme.store.StoreException;
 
 import org.slf4j.Logger;
@@ -29,6 +31,8 @@ final class AddonWorker {
 
     /** The longest pause while objects only need time. */
     private static final Duration PAUSE_WAITING = Duration.ofSeconds(2);
+
+    private static final Stored<HookQueue> NO_HOOKS = new Stored<>(HookQueue.NONE, Revision.ZERO);
 
     private final String name;
     private final AddonSync.Parts parts;
@@ -110,8 +114,10 @@ final class AddonWorker {
                 failing ? Duration.ofNanos(System.nanoTime() - failingSinceNanos) : Duration.ZERO;
         var pass = new AddonSync(parts, () -> stopped || !spec.equals(latest), failingFor);
         try {
-            if (spec.action() == Action.REMOVE || (!spec.removes() && apply(pass, spec))) {
-                pass.prune(spec.deleteData());
+            if (!spec.removes()) {
+                apply(pass, spec);
+            } else if (spec.action() == Action.REMOVE) {
+                remove(pass, spec);
             }
         } catch (ConfigException e) {
             pass.fail(e.getMessage());
@@ -142,7 +148,60 @@ final class AddonWorker {
         return pause;
     }
 
-    private boolean apply(AddonSync pass, Spec spec) throws InterruptedException {
+    private void apply(AddonSync pass, Spec spec) throws InterruptedException {
+        Bundle current = bundle(spec);
+        var hooks =
+                new HookRunner(
+                        parts, pass, current, current.chart().isPresent() ? hooks(spec) : NO_HOOKS);
+        if (hooks.runBefore() && pass.apply(current.select(served), current.namespace())) {
+            pass.releaseHooks(current);
+            pass.prune(spec.deleteData());
+            // As in Helm, these do not wait for the workloads, which may be waiting for them.
+            if (!pass.hasErrors()) {
+                hooks.runAfter();
+            }
+        }
+        current.findMissingKinds(served)
+                .ifPresent(
+                        text ->
+                                pass.report(
+                                        AddonStatus.Finding.of(
+                                                "", new Health(Phase.HEALTHY, text))));
+    }
+
+    private void remove(AddonSync pass, Spec spec) throws InterruptedException {
+        Stored<HookQueue> queue = spec.digest().isEmpty() ? NO_HOOKS : hooks(spec);
+        if (queue.value().events().isEmpty()) {
+            pass.prune(spec.deleteData());
+            return;
+        }
+        var hooks = new HookRunner(parts, pass, bundle(spec), queue);
+        if (hooks.runBefore()) {
+            pass.prune(spec.deleteData());
+            if (pass.phase() == Phase.HEALTHY) {
+                hooks.runAfter();
+            }
+        }
+    }
+
+    private Stored<HookQueue> hooks(Spec spec) {
+        Stored<HookQueue> queue = parts.store().hooks(name, spec.version());
+        // Without its queue, a replaced spec would be applied although its hook has failed.
+        if (queue.value().equals(HookQueue.NONE)) {
+            var _ = requireStored(spec);
+        }
+        return queue;
+    }
+
+    private Revision requireStored(Spec spec) {
+        return parts.store()
+                .findSpec(name)
+                .filter(one -> one.value().equals(spec))
+                .orElseThrow(OutdatedException::new)
+                .revision();
+    }
+
+    private Bundle bundle(Spec spec) {
         if (bundle.isEmpty()) {
             String packed = parts.store().manifests(name);
             if (!spec.equals(Spec.UNREADABLE) && !Sha256.hex(packed).equals(spec.digest())) {
@@ -150,13 +209,11 @@ final class AddonWorker {
             }
             bundle = Optional.of(Bundle.unpack(packed));
         }
-        return pass.apply(bundle.get().select(served), bundle.get().namespace());
+        return bundle.get();
     }
 
     private void erase(Spec spec) {
-        var stored = parts.store().findSpec(name).filter(one -> one.value().equals(spec));
-        if (stored.isEmpty()
-                || !parts.store().erase(parts.fence(), name, stored.get().revision())) {
+        if (!parts.store().erase(parts.fence(), name, requireStored(spec))) {
             throw new OutdatedException();
         }
         log.atInfo().addKeyValue("addon", name).log("add-on removed");

@@ -2,7 +2,6 @@ package io.trireme.deploy.addons;
 
 import io.trireme.api.GroupVersionKind;
 import io.trireme.api.names.Names;
-import io.trireme.api.text.Sha256;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.ResourceCatalog;
 import io.trireme.client.ApiClient;
@@ -50,23 +49,23 @@ public final class Addons implements StatusSource {
     private final ResourceCatalog catalog;
     private final Supplier<ApiClient> admin;
     private final IngressAddon ingress;
+    private final Supplier<List<String>> outdatedServers;
     private volatile List<String> failed = List.of();
     private long polls;
-
-    /** The result of a change, before it is stored. */
-    private record Draft(
-            Spec spec, String manifests, Optional<Bundle> bundle, List<String> notes) {}
 
     /**
      * @param store encrypts what it writes
      * @param admin blocks until the API server is open
+     * @param outdatedServers those that would ignore a chart's hooks
      */
     public Addons(
             Store store,
             ObjectReader reader,
             ResourceCatalog catalog,
             Supplier<ApiClient> admin,
-            Optional<AddressPool> pool) {
+            Optional<AddressPool> pool,
+            Supplier<List<String>> outdatedServers) {
+        this.outdatedServers = outdatedServers;
         this.store = new AddonStore(store);
         this.reader = reader;
         this.catalog = catalog;
@@ -140,35 +139,67 @@ public final class Addons implements StatusSource {
                 spec.options());
     }
 
+    AddonRoutes.Context context(String name) {
+        Draft.Before before = read(name);
+        return new AddonRoutes.Context(
+                before.bundle().map(Bundle::namespace),
+                before.exists() && !before.hooks().events().contains(Hook.POST_INSTALL),
+                before.exists()
+                        && before.bundle().filter(one -> !one.valuesDigest().isEmpty()).isPresent(),
+                outdatedServers.get());
+    }
+
+    private Draft.Before read(String name) {
+        Optional<Spec> spec = store.findSpec(name).map(Stored::value);
+        return new Draft.Before(
+                spec,
+                spec.flatMap(_ -> findBundle(name)),
+                store.hooks(name, spec.map(Spec::version).orElse("")).value());
+    }
+
+    private Optional<Bundle> findBundle(String name) {
+        try {
+            return Optional.of(Bundle.unpack(store.manifests(name)));
+        } catch (ConfigException _) {
+            // A removal has deleted them, or the worker reports why they cannot be read.
+            return Optional.empty();
+        }
+    }
+
     Change.Plan plan(Change change) throws InterruptedException {
-        Optional<Spec> before = store.findSpec(change.name()).map(Stored::value);
-        String version = before.map(Spec::version).orElse("");
-        Draft draft = draft(change, before, version);
+        Draft.Before before = read(change.name());
+        Draft draft = draft(change, before, before.version());
         var planner =
                 new ChangePlanner(
-                        new Ownership(change.name()),
+                        change,
                         new DynamicClient(admin.get()),
                         store.state(change.name(), Consistency.LINEARIZABLE).value(),
                         store.otherStates(change.name()).value());
-        if (draft.bundle().isPresent()) {
-            Bundle bundle = draft.bundle().get();
-            planner.planApply(bundle.select(this::isServed), bundle.namespace());
-            bundle.manifests().forEach(planner::planSkippedHook);
+        planner.plan(draft, this::isServed, reader);
+        if (change.flag(Change.DEFAULT_NAME, false)
+                && before.exists()
+                && planner.sharesNoObject()) {
+            throw new RejectedException(
+                    "the add-on %1$s, from %2$s, has none of these objects. Pass --name with another name to add them, or --name %1$s to replace it. Nothing was changed"
+                            .formatted(change.name(), before.spec().orElseThrow().source()));
         }
-        if (change.action() == Action.FORGET) {
-            planner.planForget();
-        } else {
-            planner.planPrune(reader, change.deleteData());
+        var notes = new ArrayList<>(planner.notes());
+        if (change.action() == Action.ENABLE) {
+            notes.addAll(ingress.notes(draft.spec().options()));
         }
+        draft.bundle()
+                .flatMap(bundle -> bundle.findMissingKinds(this::isServed))
+                .ifPresent(notes::add);
         return new Change.Plan(
-                version,
-                !before.equals(Optional.of(draft.spec())),
+                before.version(),
+                draft.differsFrom(before),
                 planner.steps(),
                 planner.unchanged(),
-                draft.notes());
+                notes);
     }
 
-    void submit(Change.Submission submission, String user) throws IOException {
+    void submit(Change.Submission submission, String user)
+            throws IOException, InterruptedException {
         Change change = submission.change();
         if (!submission.version().matches("[0-9a-f-]{36}")) {
             throw new ConfigException("the version must be a UUID");
@@ -185,9 +216,17 @@ public final class Addons implements StatusSource {
                             + change.name()
                             + " has changed since the plan; run the command again");
         }
-        Draft draft = draft(change, before, submission.version());
+        Stored<HookQueue> hooks = store.hooks(change.name(), version);
+        Draft draft =
+                draft(
+                        change,
+                        new Draft.Before(
+                                before,
+                                before.flatMap(_ -> findBundle(change.name())),
+                                hooks.value()),
+                        submission.version());
         Revision revision = stored.map(Stored::revision).orElse(Revision.ZERO);
-        if (!store.submit(change.name(), revision, draft.spec(), draft.manifests())) {
+        if (!store.submit(change.name(), revision, hooks.revision(), draft)) {
             throw new IOException("the add-on was written meanwhile");
         }
         log.atInfo()
@@ -197,42 +236,35 @@ public final class Addons implements StatusSource {
                 .log("add-on submitted");
     }
 
-    private Draft draft(Change change, Optional<Spec> before, String version) {
-        requireAllowed(change, before);
-        if (change.removes()) {
-            Spec old = before.orElseThrow();
-            var spec =
-                    new Spec(
-                            version,
-                            change.action(),
-                            old.source(),
-                            "",
-                            Map.of(),
-                            change.deleteData());
-            return new Draft(spec, "", Optional.empty(), List.of());
+    private Draft draft(Change change, Draft.Before before, String version)
+            throws InterruptedException {
+        requireAllowed(change, before.spec());
+        Draft draft =
+                switch (change.action()) {
+                    case REMOVE, FORGET -> Draft.ofRemoval(change, before, version);
+                    case ADD -> {
+                        Bundle given = Bundle.unpack(change.manifests());
+                        yield given.chart().isPresent()
+                                ? Draft.ofChart(
+                                        change,
+                                        given,
+                                        before,
+                                        new DynamicClient(admin.get()),
+                                        version)
+                                : Draft.ofFiles(change, given, version);
+                    }
+                    case ENABLE -> {
+                        var options =
+                                new TreeMap<>(before.spec().map(Spec::options).orElse(Map.of()));
+                        options.putAll(change.options());
+                        options.values().removeIf(String::isEmpty);
+                        yield Draft.ofBuiltIn(ingress.render(options), options, version);
+                    }
+                };
+        if (!draft.hooks().events().isEmpty()) {
+            AddonRoutes.Context.requireUpgraded("a chart", outdatedServers.get());
         }
-        if (change.action() == Action.ADD) {
-            Bundle given = Bundle.unpack(change.manifests());
-            // The hooks are not stored, because a leader that runs 0.3.0 would apply them.
-            Bundle kept = given.withoutSkippedHooks();
-            String packed = kept.equals(given) ? change.manifests() : kept.pack();
-            var spec =
-                    new Spec(
-                            version,
-                            Action.ADD,
-                            change.source(),
-                            Sha256.hex(packed),
-                            Map.of(),
-                            change.deleteData());
-            return new Draft(spec, packed, Optional.of(given), List.of());
-        }
-        var options = new TreeMap<>(before.map(Spec::options).orElse(Map.of()));
-        options.putAll(change.options());
-        options.values().removeIf(String::isEmpty);
-        Bundle bundle = ingress.render(options);
-        String packed = bundle.pack();
-        var spec = new Spec(version, Action.ENABLE, "built-in", Sha256.hex(packed), options, false);
-        return new Draft(spec, packed, Optional.of(bundle), ingress.notes(options));
+        return draft;
     }
 
     private void requireAllowed(Change change, Optional<Spec> before) {
@@ -278,6 +310,12 @@ public final class Addons implements StatusSource {
             throw new ConfigException(
                     "\"%s\" is not a valid name of an add-on; use up to 63 lower-case letters, digits and hyphens"
                             .formatted(name));
+        }
+    }
+
+    public static void requireValidNamespace(String name) {
+        if (!Names.dns1123Label(name).isEmpty()) {
+            throw new ConfigException("\"" + name + "\" is not a valid name of a namespace");
         }
     }
 

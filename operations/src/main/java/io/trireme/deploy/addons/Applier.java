@@ -6,6 +6,7 @@ import io.trireme.api.kinds.catalog.BuiltInKinds;
 import io.trireme.api.resource.ResourceDefinition;
 import io.trireme.api.text.Sha256;
 import io.trireme.apiserver.ObjectReader;
+import io.trireme.client.ApiClientException;
 import io.trireme.deploy.addons.DynamicClient.Resource;
 
 import tools.jackson.databind.JsonNode;
@@ -33,8 +34,23 @@ final class Applier {
     private final ObjectReader reader;
     private final Map<ObjectRef, Seen> seen = new HashMap<>();
 
-    /** A manifest whose kind is served. */
-    record Target(Manifest manifest, Resource resource, ObjectRef object) {}
+    /**
+     * A manifest whose kind is served.
+     *
+     * @param namespace the add-on's
+     */
+    record Target(Manifest manifest, Resource resource, String namespace) {
+        ObjectRef object() {
+            return manifest.ref(resource.namespaced(), namespace);
+        }
+
+        /** Whether an apply failed because a Job's template cannot be changed. */
+        boolean needsReplacing(ApiClientException e) {
+            return object().hasKind("Job.batch")
+                    && e.isInvalid()
+                    && e.getMessage().contains("field is immutable");
+        }
+    }
 
     /**
      * @param content the digest of the live object without its status
@@ -60,28 +76,54 @@ final class Applier {
             return Health.HEALTHY;
         }
         Optional<JsonNode> found = client.find(target.resource(), object);
-        if (found.isEmpty() && appliedBefore && deletesItself(target)) {
+        if (found.isEmpty() && appliedBefore && runsOnce(target)) {
             return Health.HEALTHY;
         }
         boolean unchanged =
                 last.isPresent() && found.map(Applier::content).equals(last.map(Seen::content));
         JsonNode live =
-                unchanged
-                        ? found.orElseThrow()
-                        : client.apply(
-                                target.resource(),
-                                object,
-                                ownership.mark(manifest, object),
-                                ownership.fieldManager());
+                unchanged ? found.orElseThrow() : apply(target, found.filter(_ -> !appliedBefore));
         Health health = Health.of(object, live);
         String version = live.at("/metadata/resourceVersion").asString("");
         seen.put(object, new Seen(manifest.digest(), version, content(live), health));
-        return health.equals(Health.HEALTHY)
-                ? health
-                : new Causes(reader)
-                        .find(object, live)
-                        .map(cause -> new Health(health.phase(), health.message() + ": " + cause))
-                        .orElse(health);
+        return new Causes(reader).explain(object, live, health);
+    }
+
+    /**
+     * @param outdated the live object, if it is from another manifest
+     */
+    private JsonNode apply(Target target, Optional<JsonNode> outdated) throws InterruptedException {
+        ObjectNode body = ownership.mark(target.manifest(), target.object());
+        try {
+            return send(target, body);
+        } catch (ApiClientException e) {
+            if (outdated.isEmpty() || !target.needsReplacing(e)) {
+                throw e;
+            }
+        }
+        // An invalid Job must not cost the old one.
+        ObjectRef standIn = Validator.standIn(target.object());
+        client.dryRun(
+                target.resource(),
+                standIn,
+                ownership.mark(target.manifest(), standIn),
+                ownership.fieldManager());
+        client.delete(target.resource(), target.object(), outdated.get());
+        return send(target, body);
+    }
+
+    /** Creates the add-on's namespace if needed. That is never pruned, since others may use it. */
+    JsonNode send(Target target, ObjectNode body) throws InterruptedException {
+        ObjectRef object = target.object();
+        try {
+            return client.apply(target.resource(), object, body, ownership.fieldManager());
+        } catch (ApiClientException e) {
+            if (!e.isNotFound() || !object.namespace().equals(target.namespace())) {
+                throw e;
+            }
+        }
+        client.createNamespace(target.namespace());
+        return client.apply(target.resource(), object, body, ownership.fieldManager());
     }
 
     void retain(Set<ObjectRef> objects) {
@@ -97,10 +139,11 @@ final class Applier {
                         .equals(Optional.of(last.resourceVersion()));
     }
 
-    /** Such a Job would otherwise run again and again. */
-    private static boolean deletesItself(Target target) {
-        return target.object().hasKind("Job.batch")
-                && target.manifest().tree().at("/spec/ttlSecondsAfterFinished").isNumber();
+    /** A hook, or a Job that deletes itself, must not run again when it is gone. */
+    private static boolean runsOnce(Target target) {
+        return Hook.find(target.manifest()).filter(Hook::isTask).isPresent()
+                || (target.object().hasKind("Job.batch")
+                        && target.manifest().tree().at("/spec/ttlSecondsAfterFinished").isNumber());
     }
 
     private static String content(JsonNode live) {

@@ -1,7 +1,8 @@
 package io.trireme.deploy.addons;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+
 import io.trireme.api.GroupVersionKind;
-import io.trireme.api.names.Names;
 import io.trireme.deploy.config.ConfigException;
 
 import tools.jackson.core.JacksonException;
@@ -13,9 +14,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
@@ -29,7 +33,8 @@ record Bundle(
         String namespace,
         List<Manifest> manifests,
         List<Manifest> alternative,
-        List<GroupVersionKind> alternativeIf) {
+        List<GroupVersionKind> alternativeIf,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Chart> chart) {
     static final int TEXT_BYTES_MAX = 32 << 20;
 
     /** In Base64, this fits one request and one entry of the Raft log. */
@@ -38,10 +43,16 @@ record Bundle(
     /** The inventory of an old and a new version together fits one entry of the Raft log. */
     private static final int OBJECTS_MAX = 2_000;
 
+    /**
+     * The rest of a Helm chart. Release 0.3.0 ignores it, and so runs no hook after a rollback.
+     *
+     * @param secondRendering the objects that differed when rendered again; sent, but not stored
+     * @param valuesDigest empty if the user gave no values. The values themselves are not sent
+     */
+    record Chart(List<Manifest> hooks, List<Manifest> secondRendering, String valuesDigest) {}
+
     Bundle {
-        if (!Names.dns1123Label(namespace).isEmpty()) {
-            throw new ConfigException("\"" + namespace + "\" is not a valid name of a namespace");
-        }
+        Addons.requireValidNamespace(namespace);
         if (Math.max(manifests.size(), alternative.size()) > OBJECTS_MAX) {
             throw new ConfigException(
                     "an add-on has at most " + OBJECTS_MAX + " objects; split it into several");
@@ -60,6 +71,56 @@ record Bundle(
         alternativeIf = List.copyOf(alternativeIf);
     }
 
+    Bundle(
+            String namespace,
+            List<Manifest> manifests,
+            List<Manifest> alternative,
+            List<GroupVersionKind> alternativeIf) {
+        this(namespace, manifests, alternative, alternativeIf, Optional.empty());
+    }
+
+    Bundle(String namespace, List<Manifest> manifests, Chart chart) {
+        this(namespace, manifests, List.of(), List.of(), Optional.of(chart));
+    }
+
+    List<Manifest> hooks() {
+        return chart.map(Chart::hooks).orElse(List.of());
+    }
+
+    String valuesDigest() {
+        return chart.map(Chart::valuesDigest).orElse("");
+    }
+
+    /** This bundle's version of an object. A hook may share its name with another object. */
+    Optional<Manifest> find(Manifest other) {
+        Optional<List<String>> events = Hook.find(other).map(Hook::events);
+        return Stream.concat(manifests.stream(), hooks().stream())
+                .filter(one -> one.ref(true, namespace).equals(other.ref(true, namespace)))
+                .min(Comparator.comparing(one -> !Hook.find(one).map(Hook::events).equals(events)));
+    }
+
+    boolean hasHook(ObjectRef object) {
+        return hooks().stream()
+                .anyMatch(
+                        hook -> hook.ref(!object.namespace().isEmpty(), namespace).equals(object));
+    }
+
+    /** Names the kinds that the alternative still needs, if the cluster has some of the others. */
+    Optional<String> findMissingKinds(Predicate<GroupVersionKind> served) {
+        List<String> missing =
+                alternativeIf.stream()
+                        .filter(served.negate())
+                        .map(kind -> kind.kind() + " " + kind.version())
+                        .toList();
+        return missing.isEmpty() || missing.size() == alternativeIf.size()
+                ? Optional.empty()
+                : Optional.of(
+                        "The API %s is not used until the cluster also has %s."
+                                .formatted(
+                                        alternativeIf.getFirst().group(),
+                                        String.join(", ", missing)));
+    }
+
     /** The manifests to apply. A bundle that 0.3.0 stored still has all its hooks. */
     List<Manifest> select(Predicate<GroupVersionKind> served) {
         return !alternative.isEmpty() && alternativeIf.stream().allMatch(served)
@@ -72,7 +133,9 @@ record Bundle(
     }
 
     private static List<Manifest> applied(List<Manifest> manifests) {
-        return manifests.stream().filter(one -> one.findSkippedHook().isEmpty()).toList();
+        return manifests.stream()
+                .filter(one -> Hook.find(one).map(Hook::installs).orElse(true))
+                .toList();
     }
 
     /** Compressed JSON in Base64, as it is sent and stored. */

@@ -11,7 +11,26 @@ import java.util.stream.Stream;
 
 /** The search for why an object is not healthy, in its pods and Events. */
 record Causes(ObjectReader reader) {
-    Optional<String> find(ObjectRef object, JsonNode live) {
+    /** Adds the cause to the message, if one is found. */
+    Health explain(ObjectRef object, JsonNode live, Health health) {
+        if (health.equals(Health.HEALTHY)) {
+            return health;
+        }
+        return find(object, live)
+                .or(
+                        () ->
+                                object.hasKind("Job.batch")
+                                                && health.phase() != AddonStatus.Phase.FAILED
+                                        ? findWarning(object, live)
+                                        : Optional.empty())
+                .map(cause -> new Health(health.phase(), health.message() + ": " + cause))
+                .orElse(health);
+    }
+
+    private Optional<String> find(ObjectRef object, JsonNode live) {
+        if (object.hasKind("Pod")) {
+            return ofPod(live).findFirst();
+        }
         if (object.hasKind("Service")) {
             return findWarning(object, live);
         }
@@ -43,11 +62,22 @@ record Causes(ObjectReader reader) {
         Stream<String> containers =
                 Stream.of("/status/initContainerStatuses", "/status/containerStatuses")
                         .flatMap(list -> pod.at(list).valueStream())
-                        .map(container -> container.at("/state/waiting"))
-                        .filter(waiting -> waiting.has("message"))
-                        .map(waiting -> waiting.path("message").asString(""));
+                        .flatMap(container -> ofContainer(pod, container).stream());
         return Stream.concat(
-                Health.findCondition(pod, "PodScheduled", "False").stream(), containers);
+                containers, Health.findCondition(pod, "PodScheduled", "False").stream());
+    }
+
+    private static Optional<String> ofContainer(JsonNode pod, JsonNode container) {
+        int exitCode = container.at("/state/terminated/exitCode").asInt(0);
+        return exitCode == 0
+                ? container.at("/state/waiting").optional("message").map(JsonNode::asString)
+                : Optional.of(
+                        "exit code %d, see `kubectl logs -n %s %s -c %s`"
+                                .formatted(
+                                        exitCode,
+                                        pod.at("/metadata/namespace").asString(""),
+                                        pod.at("/metadata/name").asString(""),
+                                        container.path("name").asString("")));
     }
 
     private Optional<String> findWarning(ObjectRef object, JsonNode live) {

@@ -2,13 +2,15 @@ package io.trireme.deploy.addons;
 
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * A request to change one add-on.
  *
  * @param source where the manifests came from
  * @param manifests from {@link ManifestFiles#pack}
- * @param options of a built-in add-on. A missing one keeps its value, and an empty one is reset
+ * @param options of a built-in add-on. A missing one keeps its value, and an empty one is reset.
+ *     Other changes have the constants below, which release 0.3.0 ignores
  * @param deleteData whether pruning may delete CRDs, namespaces, claims and volumes
  */
 public record Change(
@@ -18,6 +20,23 @@ public record Change(
         String manifests,
         Map<String, String> options,
         boolean deleteData) {
+    /** Whether the plan sends the objects to the API server's dry run. */
+    public static final String VALIDATE = "validate";
+
+    /**
+     * Whether the name is only that of the file or chart, and may be another add-on's by chance.
+     */
+    public static final String DEFAULT_NAME = "default-name";
+
+    /** Whether a chart's hooks run. */
+    public static final String HOOKS = "hooks";
+
+    /** Whether Helm has installed the chart already. */
+    public static final String ADOPTS_RELEASE = "adopts-release";
+
+    /** The generated values to replace: {@code certificates} or {@code all}. */
+    public static final String REGENERATE = "regenerate";
+
     /** What to do with the add-on. */
     public enum Action {
         ADD,
@@ -37,7 +56,10 @@ public record Change(
             String version, boolean needed, List<Step> steps, int unchanged, List<String> notes) {}
 
     /** One line of a plan, such as {@code delete} and {@code secret web/key}. */
-    public record Step(String action, String object, String remark) {}
+    public record Step(String action, String object, String remark) {
+        /** The action for an object that the API server would reject. */
+        public static final String INVALID = "invalid";
+    }
 
     /**
      * A confirmed change. Submitting it again has no effect.
@@ -62,5 +84,15 @@ public record Change(
 
     public boolean removes() {
         return action == Action.REMOVE || action == Action.FORGET;
+    }
+
+    public Change with(String option, Object value) {
+        var all = new TreeMap<>(options);
+        all.put(option, value.toString());
+        return new Change(name, action, source, manifests, all, deleteData);
+    }
+
+    public boolean flag(String option, boolean byDefault) {
+        return options.containsKey(option) ? Boolean.parseBoolean(options.get(option)) : byDefault;
     }
 }

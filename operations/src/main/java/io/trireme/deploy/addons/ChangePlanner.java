@@ -1,9 +1,11 @@
 package io.trireme.deploy.addons;
 
+import io.trireme.api.GroupVersionKind;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.client.ApiClientException;
 import io.trireme.deploy.addons.AddonStore.Entry;
 import io.trireme.deploy.addons.AddonStore.State;
+import io.trireme.deploy.addons.Applier.Target;
 import io.trireme.deploy.addons.Change.Step;
 import io.trireme.deploy.addons.DynamicClient.Resource;
 
@@ -12,25 +14,38 @@ import tools.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The steps of one plan, from the manifests, the inventory and the live objects. It only reads. */
 final class ChangePlanner {
+    private final Change change;
+    private final State own;
+    private final Validator validator;
     private final Ownership ownership;
     private final DynamicClient client;
     private final Map<String, State> others;
     private final Map<ObjectRef, Entry> remaining = new LinkedHashMap<>();
     private final List<Step> steps = new ArrayList<>();
+    private final Set<String> holders = new TreeSet<>();
+    private final Set<String> namespaces = new HashSet<>();
     private int unchanged;
 
-    /** Whether the kinds that the manifests define are namespaced. */
+    /** Whether the kinds that this change defines or redefines are namespaced. */
     private final Map<String, Boolean> defined = new HashMap<>();
 
-    ChangePlanner(Ownership ownership, DynamicClient client, State own, Map<String, State> others) {
-        this.ownership = ownership;
+    ChangePlanner(Change change, DynamicClient client, State own, Map<String, State> others) {
+        this.change = change;
+        this.own = own;
+        this.ownership = new Ownership(change.name());
+        this.validator = new Validator(ownership, client);
         this.client = client;
         this.others = others;
         own.inventory().forEach(entry -> remaining.put(entry.object(), entry));
@@ -44,10 +59,125 @@ final class ChangePlanner {
         return unchanged;
     }
 
-    void planApply(List<Manifest> manifests, String namespace) throws InterruptedException {
+    List<String> notes() {
+        return Stream.concat(
+                        validator.findNote().stream(),
+                        holders.stream()
+                                .map(
+                                        "If this is a new version of the add-on %1$s, pass --name %1$s instead."
+                                                ::formatted))
+                .toList();
+    }
+
+    /** Whether the add-on has objects, and the change would keep none of them. */
+    boolean sharesNoObject() {
+        return !remaining.isEmpty() && remaining.size() == own.inventory().size();
+    }
+
+    void plan(Draft draft, Predicate<GroupVersionKind> served, ObjectReader reader)
+            throws InterruptedException {
+        if (!change.removes()) {
+            Bundle bundle = draft.bundle().orElseThrow();
+            bundle.hooks().stream()
+                    .map(Manifest::written)
+                    .filter(hook -> hook.hasKind("Namespace"))
+                    .forEach(hook -> namespaces.add(hook.name()));
+            planApply(bundle.select(served), bundle.namespace());
+            remaining.keySet().removeIf(bundle::hasHook);
+        }
+        if (change.action() == Change.Action.FORGET) {
+            remaining.keySet().forEach(object -> add("keep", object, ""));
+        } else {
+            planPrune(reader, change.deleteData());
+        }
+        for (String event : draft.hooks().events()) {
+            Bundle bundle = draft.bundle().orElseThrow();
+            var hooks = new ArrayList<Step>();
+            for (Hook hook : Hook.of(event, bundle.hooks())) {
+                hooks.add(planHook(hook, event, bundle.namespace()));
+            }
+            steps.addAll(event.startsWith("pre-") ? 0 : steps.size(), hooks);
+        }
+        steps.addAll(draft.steps());
+    }
+
+    private Step planHook(Hook hook, String event, String namespace) throws InterruptedException {
+        Manifest manifest = hook.manifest();
+        Optional<Target> target =
+                client.findResource(manifest.apiVersion(), manifest.written().kind())
+                        .map(resource -> new Target(manifest, resource, namespace));
+        ObjectRef object = target.map(Target::object).orElse(manifest.written());
+        return validate(manifest, namespace, hook.replaces())
+                .orElse(
+                        new Step(
+                                hook.isTask() ? "run" : "create",
+                                object.toString(),
+                                event + " hook"));
+    }
+
+    /** Returns the step to show instead, if the object cannot simply be applied. */
+    private Optional<Step> validate(Manifest manifest, String namespace, boolean replaces)
+            throws InterruptedException {
+        if (!change.flag(Change.VALIDATE, false)) {
+            return Optional.empty();
+        }
+        ObjectRef written = manifest.written();
+        Optional<Resource> resource = client.findResource(manifest.apiVersion(), written.kind());
+        if (resource.isEmpty() && Stage.of(written) != Stage.CUSTOM_RESOURCES) {
+            return Optional.of(
+                    invalid(
+                            manifest,
+                            written,
+                            "the cluster has no kind %s in %s"
+                                    .formatted(written.kind(), manifest.apiVersion())));
+        }
+        if (resource.isEmpty() || defined.containsKey(written.groupKind())) {
+            validator.skip();
+            return Optional.empty();
+        }
+        var target = new Target(manifest, resource.get(), namespace);
+        Optional<ApiClientException> fault = validator.findFault(target, replaces);
+        if (!replaces && fault.filter(target::needsReplacing).isPresent()) {
+            return validate(manifest, namespace, true)
+                    .or(
+                            () ->
+                                    Optional.of(
+                                            new Step(
+                                                    "replace",
+                                                    target.object().toString(),
+                                                    "it runs again")));
+        }
+        return fault.map(e -> invalid(manifest, target.object(), e.getMessage()));
+    }
+
+    private static Step invalid(Manifest manifest, ObjectRef object, String reason) {
+        String message = AddonStatus.Finding.of("", Health.failed(reason)).message();
+        return new Step(Step.INVALID, object.toString(), manifest.place() + ": " + message);
+    }
+
+    private void planNamespace(ObjectRef object, String ofAddon) throws InterruptedException {
+        String name = object.namespace();
+        if (object.hasKind("Namespace")) {
+            namespaces.add(object.name());
+        } else if (!name.isEmpty() && namespaces.add(name) && !client.hasNamespace(name)) {
+            var namespace = new ObjectRef("", "Namespace", "", name);
+            if (name.equals(ofAddon)) {
+                add("create", namespace, "it stays when the add-on is removed");
+            } else {
+                add(
+                        change.flag(Change.VALIDATE, false) ? Step.INVALID : "await",
+                        namespace,
+                        "it does not exist; create it, or pass --namespace " + name);
+            }
+        }
+    }
+
+    private void planApply(List<Manifest> manifests, String namespace) throws InterruptedException {
         var order = Comparator.comparing((Manifest one) -> Stage.of(one.written()));
         for (Manifest manifest : manifests.stream().sorted(order).toList()) {
-            if (Stage.of(manifest.written()) == Stage.DEFINITIONS) {
+            if (Stage.of(manifest.written()) == Stage.DEFINITIONS
+                    && own.inventory().stream()
+                            .noneMatch(entry -> entry.digest().equals(manifest.digest()))) {
                 JsonNode spec = manifest.tree().path("spec");
                 defined.put(
                         spec.at("/names/kind").asString("") + "." + spec.path("group").asString(""),
@@ -70,37 +200,41 @@ final class ChangePlanner {
                 resource.map(Resource::namespaced)
                         .or(() -> Optional.ofNullable(defined.get(written.groupKind())));
         if (namespaced.isEmpty()) {
-            add("create", written, manifest.place() + ": the cluster has no such kind yet");
+            steps.add(
+                    validate(manifest, namespace, false)
+                            .orElse(
+                                    new Step(
+                                            "create",
+                                            written.toString(),
+                                            manifest.place()
+                                                    + ": the cluster has no such kind yet")));
             return;
         }
         ObjectRef object = manifest.ref(namespaced.get(), namespace);
         Optional<Entry> entry = Optional.ofNullable(remaining.remove(object));
         Optional<String> holder = Ownership.findHolder(object, others);
+        planNamespace(object, namespace);
         if (holder.isPresent()) {
+            holder.filter(_ -> !object.hasKind("Namespace")).ifPresent(holders::add);
             String action = object.hasKind("Namespace") ? "share" : "conflict";
             add(action, object, manifest.place() + ": it belongs to the add-on " + holder.get());
         } else if (entry.map(Entry::digest).equals(Optional.of(manifest.digest()))) {
             unchanged++;
-        } else if (resource.isEmpty() || client.find(resource.get(), object).isEmpty()) {
-            add("create", object, "");
-        } else if (entry.isPresent()) {
-            add("update", object, "");
         } else {
-            add("adopt", object, "it exists, and will belong to this add-on");
+            boolean exists =
+                    resource.isPresent() && client.find(resource.get(), object).isPresent();
+            Step step =
+                    exists && entry.isEmpty()
+                            ? new Step(
+                                    "adopt",
+                                    object.toString(),
+                                    "it exists, and will belong to this add-on")
+                            : new Step(exists ? "update" : "create", object.toString(), "");
+            steps.add(validate(manifest, namespace, false).orElse(step));
         }
     }
 
-    void planSkippedHook(Manifest manifest) {
-        manifest.findSkippedHook()
-                .map(
-                        events ->
-                                "%s: Helm's %s hooks are not applied"
-                                        .formatted(manifest.place(), events))
-                .ifPresent(remark -> add("skip", manifest.written(), remark));
-    }
-
-    /** Call it after {@link #planApply}. */
-    void planPrune(ObjectReader reader, boolean deleteData) throws InterruptedException {
+    private void planPrune(ObjectReader reader, boolean deleteData) throws InterruptedException {
         var pruner = new Pruner(ownership, client, reader);
         var order = Comparator.comparing((Entry one) -> Stage.of(one.object())).reversed();
         for (Entry entry : remaining.values().stream().sorted(order).toList()) {
@@ -119,10 +253,6 @@ final class ChangePlanner {
                 add("prune", entry.object(), e.getMessage());
             }
         }
-    }
-
-    void planForget() {
-        remaining.keySet().forEach(object -> add("keep", object, ""));
     }
 
     private void add(String action, ObjectRef object, String remark) {

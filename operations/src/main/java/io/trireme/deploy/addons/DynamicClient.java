@@ -25,6 +25,8 @@ import java.util.TreeMap;
  * ApiClientException}. For one thread.
  */
 final class DynamicClient {
+    private static final String NAMESPACES = "/api/v1/namespaces";
+
     private final ApiClient client;
     private final Map<String, Optional<JsonNode>> discovery = new HashMap<>();
 
@@ -96,10 +98,42 @@ final class DynamicClient {
         return get(resource.path(object));
     }
 
+    Optional<JsonNode> find(Manifest manifest, String namespace) throws InterruptedException {
+        Optional<Resource> resource = findInAnyVersion(manifest.apiVersion(), manifest.written());
+        return resource.isEmpty()
+                ? Optional.empty()
+                : find(resource.get(), manifest.ref(resource.get().namespaced(), namespace));
+    }
+
+    boolean hasNamespace(String name) throws InterruptedException {
+        return get(NAMESPACES + "/" + name).isPresent();
+    }
+
+    void createNamespace(String name) throws InterruptedException {
+        ObjectNode body = JsonNodeFactory.instance.objectNode();
+        // Helm sets this label too, and charts select by it.
+        body.putObject("metadata").put("name", name).putObject("labels").put("name", name);
+        ApiResponse response = send("POST", NAMESPACES, "application/json", body);
+        if (response.status() != 409) {
+            var _ = parse(response);
+        }
+    }
+
     /** Takes over conflicting fields, and rejects unknown ones. */
     JsonNode apply(Resource resource, ObjectRef object, ObjectNode body, String manager)
             throws InterruptedException {
-        String query = "?force=true&fieldValidation=Strict&fieldManager=" + encode(manager);
+        return patch(resource, object, body, "fieldManager=" + encode(manager));
+    }
+
+    /** Fails as {@link #apply} would, and changes nothing. */
+    void dryRun(Resource resource, ObjectRef object, ObjectNode body, String manager)
+            throws InterruptedException {
+        var _ = patch(resource, object, body, "dryRun=All&fieldManager=" + encode(manager));
+    }
+
+    private JsonNode patch(Resource resource, ObjectRef object, ObjectNode body, String options)
+            throws InterruptedException {
+        String query = "?force=true&fieldValidation=Strict&" + options;
         return parse(
                 send("PATCH", resource.path(object) + query, "application/apply-patch+yaml", body));
     }

@@ -25,11 +25,12 @@ import java.util.stream.Stream;
 /** The built-in add-on {@code ingress}: {@code ingress.yaml} with the operator's options. */
 public final class IngressAddon {
     public static final String NAME = "ingress";
-    public static final String DEFAULT_IMAGE = "docker.io/library/traefik:v3.7.1";
+    public static final String DEFAULT_IMAGE = "docker.io/library/traefik:v3.7.9";
 
     public static final String IMAGE = "image";
     public static final String ADDRESS = "address";
     public static final String REPLICAS = "replicas";
+    public static final String READ_TIMEOUT = "read-timeout";
 
     /** {@code true} if something other than the pool gives the Service its address. */
     public static final String EXTERNAL = "external-load-balancer";
@@ -41,9 +42,21 @@ public final class IngressAddon {
     private static final String NAMESPACE = "trireme-ingress";
     private static final String DEFAULT_CLASS = "ingressclass.kubernetes.io/is-default-class";
     private static final String GATEWAY_GROUP = "gateway.networking.k8s.io";
+
+    /** Traefik serves no Gateway until it can watch all of these. */
     private static final List<GroupVersionKind> GATEWAY_KINDS =
-            Stream.of("GatewayClass", "Gateway", "HTTPRoute")
-                    .map(kind -> new GroupVersionKind(GATEWAY_GROUP, "v1", kind))
+            Stream.concat(
+                            Stream.of(
+                                            "GatewayClass",
+                                            "Gateway",
+                                            "HTTPRoute",
+                                            "GRPCRoute",
+                                            "TLSRoute",
+                                            "BackendTLSPolicy")
+                                    .map(kind -> new GroupVersionKind(GATEWAY_GROUP, "v1", kind)),
+                            Stream.of(
+                                    new GroupVersionKind(
+                                            GATEWAY_GROUP, "v1beta1", "ReferenceGrant")))
                     .toList();
 
     private final Optional<AddressPool> pool;
@@ -67,6 +80,9 @@ public final class IngressAddon {
         }
         if (!options.getOrDefault(REPLICAS, "2").matches("[1-9][0-9]{0,2}")) {
             throw new ConfigException("--replicas must be between 1 and 999");
+        }
+        if (!options.getOrDefault(READ_TIMEOUT, "0").matches("[0-9]{1,6}(ms|s|m|h)?")) {
+            throw new ConfigException("--read-timeout must be a duration such as 90s or 10m, or 0");
         }
         requireAddress(options);
         return new Bundle(
@@ -174,6 +190,15 @@ public final class IngressAddon {
                 .put("replicas", Integer.parseInt(options.getOrDefault(REPLICAS, "2")));
         var container = (ObjectNode) deployment.at("/spec/template/spec/containers/0");
         container.put("image", options.getOrDefault(IMAGE, DEFAULT_IMAGE));
+        if (options.containsKey(READ_TIMEOUT)) {
+            for (String entryPoint : List.of("web", "websecure")) {
+                container
+                        .withArrayProperty("args")
+                        .add(
+                                "--entryPoints.%s.transport.respondingTimeouts.readTimeout=%s"
+                                        .formatted(entryPoint, options.get(READ_TIMEOUT)));
+            }
+        }
         if (!gateways) {
             container
                     .withArrayProperty("args")

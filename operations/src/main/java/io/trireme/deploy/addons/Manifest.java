@@ -11,13 +11,11 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * One object of an add-on, and its place in the operator's files.
  *
+ * @param line 0 for a template of a chart
  * @param written the object as the file names it; its namespace does not yet follow its scope
  * @param json text, which needs far less memory than a tree
  * @param digest of the JSON
@@ -28,16 +26,12 @@ record Manifest(
     private static final List<String> SERVER_FIELDS =
             List.of("uid", "resourceVersion", "generation", "creationTimestamp", "managedFields");
 
-    private static final String HOOK = "helm.sh/hook";
-    private static final List<String> INSTALLING_HOOKS =
-            List.of("pre-install", "post-install", "pre-upgrade", "post-upgrade", "crd-install");
-
     /**
      * @param object is modified
      * @throws ConfigException with the file and line, if it lacks what identifies an object
      */
     static Manifest of(String file, int line, ObjectNode object) {
-        String where = file + ":" + line + ": ";
+        String where = place(file, line) + ": ";
         String apiVersion = text(object, "/apiVersion", where);
         String kind = text(object, "/kind", where);
         if (apiVersion.startsWith("kustomize.config.k8s.io/")) {
@@ -58,8 +52,10 @@ record Manifest(
         if (placed && !Names.dns1123Label(namespace).isEmpty()) {
             throw new ConfigException(where + "metadata.namespace is not a valid name");
         }
-        if (metadata.hasNonNull("labels") && !metadata.get("labels").isObject()) {
-            throw new ConfigException(where + "metadata.labels must be a mapping");
+        for (String field : List.of("labels", "annotations")) {
+            if (metadata.hasNonNull(field) && !metadata.get(field).isObject()) {
+                throw new ConfigException(where + "metadata." + field + " must be a mapping");
+            }
         }
         ObjectRef written = ObjectRef.of(apiVersion, kind, namespace, name);
         metadata.remove(SERVER_FIELDS);
@@ -98,23 +94,15 @@ record Manifest(
         return written.namespace().isEmpty() ? written.inNamespace(defaultNamespace) : written;
     }
 
-    /**
-     * The events of a Helm hook that no installation or upgrade runs, such as {@code pre-delete}.
-     * Such an object is never applied: it may be a Job that erases the chart's data.
-     */
-    Optional<String> findSkippedHook() {
-        if (!json.contains(HOOK)) {
-            return Optional.empty();
-        }
-        String events = tree().at("/metadata/annotations").path(HOOK).asString("").strip();
-        boolean installs =
-                Stream.of(events.toLowerCase(Locale.ROOT).split(",", -1))
-                        .map(String::strip)
-                        .anyMatch(INSTALLING_HOOKS::contains);
-        return events.isEmpty() || installs ? Optional.empty() : Optional.of(events);
+    Manifest with(ObjectNode edited) {
+        return of(file, line, edited);
     }
 
     String place() {
-        return file + ":" + line;
+        return place(file, line);
+    }
+
+    static String place(String file, int line) {
+        return line == 0 ? file : file + ":" + line;
     }
 }

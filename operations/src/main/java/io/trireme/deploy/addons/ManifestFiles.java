@@ -36,11 +36,13 @@ public final class ManifestFiles {
     /**
      * Reads a file, or the YAML and JSON files below a directory, except hidden ones.
      *
-     * @param namespace for the objects that name none
-     * @return the manifests for a {@link Change}
      * @throws ConfigException with the file and line of what is wrong
      */
-    public static String pack(Path source, String namespace) throws IOException {
+    public static ManifestFiles read(Path source) throws IOException {
+        if (Files.exists(source.resolve("Chart.yaml"))) {
+            throw new ConfigException(
+                    source + " is a Helm chart; run `trireme addon add --chart " + source + "`");
+        }
         if (Files.notExists(source)) {
             throw new ConfigException(source + " does not exist");
         }
@@ -48,17 +50,17 @@ public final class ManifestFiles {
         boolean directory = Files.isDirectory(source);
         for (Path file : directory ? list(source) : List.of(source)) {
             try (InputStream in = Files.newInputStream(file)) {
-                reader.read(in, (directory ? source.relativize(file) : file.getFileName()) + "");
+                reader.add(in, (directory ? source.relativize(file) : file.getFileName()) + "");
             }
         }
-        return reader.finish(source.toString(), namespace);
+        return reader.finish(source.toString());
     }
 
-    /** As {@link #pack(Path, String)}, for the standard input. */
-    public static String pack(InputStream in, String namespace) throws IOException {
+    /** As {@link #read(Path)}, for the standard input. */
+    public static ManifestFiles read(InputStream in) throws IOException {
         var reader = new ManifestFiles();
-        reader.read(in, "stdin");
-        return reader.finish("the standard input", namespace);
+        reader.add(in, "stdin");
+        return reader.finish("the standard input");
     }
 
     private static List<Path> list(Path directory) throws IOException {
@@ -85,7 +87,7 @@ public final class ManifestFiles {
                 .anyMatch(part -> part.toString().startsWith("."));
     }
 
-    private void read(InputStream in, String file) throws IOException {
+    private void add(InputStream in, String file) throws IOException {
         byte[] bytes = in.readNBytes(bytesLeft + 1);
         bytesLeft -= bytes.length;
         if (bytesLeft < 0) {
@@ -104,11 +106,20 @@ public final class ManifestFiles {
         manifests.addAll(ManifestText.parse(file, text));
     }
 
-    private String finish(String source, String namespace) {
+    private ManifestFiles finish(String source) {
         // Without this check, a template that yields only comments would prune everything.
         if (manifests.isEmpty()) {
             throw new ConfigException(source + " holds no objects");
         }
+        return this;
+    }
+
+    /**
+     * Returns the manifests for a {@link Change}.
+     *
+     * @param namespace for the objects that name none
+     */
+    public String pack(String namespace) {
         return new Bundle(namespace, manifests, List.of(), List.of()).pack();
     }
 }

@@ -1,5 +1,7 @@
 package io.trireme.deploy.addons;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.trireme.api.codec.YamlTrees;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.deploy.config.ConfigException;
@@ -41,6 +43,19 @@ final class ManifestText {
         var parser = new ManifestText(file);
         for (ObjectNode document : parser.documents(text)) {
             parser.add(document, 1);
+        }
+        return parser.manifests;
+    }
+
+    /** Parses one document of a chart. Charts repeat keys, of which Helm takes the last. */
+    static List<Manifest> parseRendered(String template, String document) {
+        var parser = new ManifestText(template);
+        try {
+            if (YamlTrees.parse(document.getBytes(UTF_8)).value() instanceof ObjectNode object) {
+                parser.add(object, 0);
+            }
+        } catch (ApiStatusException e) {
+            throw new ConfigException(template + ": " + e.getMessage(), e);
         }
         return parser.manifests;
     }

@@ -36,6 +36,10 @@ record Ownership(String addon) {
 
     record Decision(Fate fate, String reason) {}
 
+    static boolean holdsData(ObjectRef object) {
+        return DATA_KINDS.contains(object.groupKind());
+    }
+
     String fieldManager() {
         return "trireme-addon-" + addon;
     }
@@ -44,7 +48,7 @@ record Ownership(String addon) {
     ObjectNode mark(Manifest manifest, ObjectRef object) {
         ObjectNode body = manifest.tree();
         var metadata = (ObjectNode) body.get("metadata");
-        metadata.remove("namespace");
+        metadata.put("name", object.name()).remove("namespace");
         if (!object.namespace().isEmpty()) {
             metadata.put("namespace", object.namespace());
         }
@@ -109,7 +113,12 @@ record Ownership(String addon) {
             return new Decision(Fate.RELEASE, "the cluster needs it");
         }
         boolean ownsClaim = ownerUids(claims).anyMatch(live.at("/metadata/uid")::equals);
-        if (!ownsClaim && !DATA_KINDS.contains(object.groupKind())) {
+        boolean keptByHelm =
+                live.at("/metadata/annotations")
+                        .path("helm.sh/resource-policy")
+                        .asString("")
+                        .equals("keep");
+        if (!ownsClaim && !keptByHelm && !holdsData(object)) {
             return new Decision(Fate.DELETE, "");
         }
         return deleteData

@@ -139,6 +139,18 @@ public final class ClusterMonitor implements AutoCloseable {
         return settings();
     }
 
+    /** The members whose last report came from release 0.3.0, which does not name its build. */
+    public List<String> outdatedServers() {
+        return observer.view().servers().stream()
+                .filter(
+                        server ->
+                                server.details()
+                                        .filter(details -> details.setup().build().isEmpty())
+                                        .isPresent())
+                .map(ServerView::name)
+                .toList();
+    }
+
     ClusterObserver observer() {
         return observer;
     }

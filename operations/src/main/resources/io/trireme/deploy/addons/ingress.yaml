@@ -136,6 +136,8 @@ spec:
             - --serversTransport.forwardingTimeouts.dialTimeout=1s
             - --providers.providersThrottleDuration=200ms
             - --providers.file.filename=/etc/traefik/dynamic/middlewares.yaml
+            # Without it, the prefix /api would also match /apidocs.
+            - --providers.kubernetesIngress.strictPrefixMatching
             - --providers.kubernetesIngress.ingressEndpoint.publishedService=trireme-ingress/traefik
             - --providers.kubernetesGateway.statusAddress.service.namespace=trireme-ingress
             - --providers.kubernetesGateway.statusAddress.service.name=traefik

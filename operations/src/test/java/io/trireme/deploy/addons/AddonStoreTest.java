@@ -46,7 +46,12 @@ final class AddonStoreTest {
 
     @Test
     void formerLeaderCannotWriteOrErase() {
-        assertTrue(store.submit("a", Revision.ZERO, SPEC, ""));
+        assertTrue(
+                store.submit(
+                        "a",
+                        Revision.ZERO,
+                        Revision.ZERO,
+                        new Draft(SPEC, "", Optional.empty(), HookQueue.NONE, List.of())));
         Revision spec = store.findSpec("a").orElseThrow().revision();
         Fence former = store.takeFence();
         Fence current = store.takeFence();
@@ -119,8 +124,74 @@ final class AddonStoreTest {
                         .contains("config set load-balancer-pool=192.0.2.7-192.0.2.7"));
     }
 
+    @Test
+    void hooksWaitUntilNoServerWouldIgnoreThem() {
+        assertTrue(rejection(keys, chart()).contains("needs a newer build on old-server"));
+    }
+
+    @Test
+    void queueOfHooksIsFencedAndCountsOnlyForItsVersion() throws InterruptedException {
+        Draft draft = install();
+        assertTrue(store.submit("a", Revision.ZERO, Revision.ZERO, draft));
+        Stored<HookQueue> queue = store.hooks("a", "1");
+        Fence former = store.takeFence();
+        Fence current = store.takeFence();
+
+        assertEquals(List.of("pre-install", "post-install"), queue.value().events());
+        assertEquals(HookQueue.NONE, store.hooks("a", "2").value());
+        assertEquals(Optional.empty(), store.writeHooks(former, "a", queue));
+        assertTrue(store.writeHooks(current, "a", queue).isPresent());
+        assertFalse(store.submit("a", queue.revision(), queue.revision(), draft));
+    }
+
+    @Test
+    void deleteHooksAreQueuedOnlyWhenAskedFor() throws InterruptedException {
+        Draft added = install();
+        var before = new Draft.Before(Optional.of(added.spec()), added.bundle(), added.hooks());
+
+        assertEquals(
+                List.of(),
+                Draft.ofRemoval(Change.remove("a", false, false), before, "2").hooks().events());
+        assertEquals(
+                List.of("pre-delete", "post-delete"),
+                Draft.ofRemoval(Change.remove("a", false, true), before, "2").hooks().events());
+    }
+
+    @Test
+    void shortenedMessageKeepsItsReason() {
+        String message =
+                Finding.of("", Health.failed("x".repeat(5_000) + ": field is immutable")).message();
+
+        assertEquals(1_000, message.length());
+        assertTrue(message.endsWith(": field is immutable"));
+    }
+
+    private static Change chart() {
+        return Change.add(
+                "a",
+                "",
+                new Bundle("a", List.of(), new Bundle.Chart(List.of(), List.of(), "")).pack(),
+                false);
+    }
+
+    private static Draft install() throws InterruptedException {
+        return Draft.ofChart(
+                chart(),
+                Bundle.unpack(chart().manifests()),
+                new Draft.Before(Optional.empty(), Optional.empty(), HookQueue.NONE),
+                null,
+                "1");
+    }
+
     private static String rejection(Store keys, Change change) {
-        var addons = new Addons(keys, null, List::of, () -> null, Optional.empty());
+        var addons =
+                new Addons(
+                        keys,
+                        null,
+                        List::of,
+                        () -> null,
+                        Optional.empty(),
+                        () -> List.of("old-server"));
         return assertThrows(RejectedException.class, () -> addons.plan(change)).getMessage();
     }
 

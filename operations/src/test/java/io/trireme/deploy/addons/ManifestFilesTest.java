@@ -52,7 +52,7 @@ final class ManifestFilesTest {
 
     private List<Manifest> read(String name, byte[] content) throws IOException {
         Path file = Files.write(directory.resolve(name), content);
-        return Bundle.unpack(ManifestFiles.pack(file, "default")).manifests();
+        return Bundle.unpack(ManifestFiles.read(file).pack("default")).manifests();
     }
 
     private static List<String> places(List<Manifest> manifests) {
@@ -136,7 +136,7 @@ final class ManifestFilesTest {
 
         assertEquals(
                 List.of(Path.of("a/c.yaml") + ":1 configmap n8", "b.YML:1 configmap n5"),
-                places(Bundle.unpack(ManifestFiles.pack(directory, "default")).manifests()));
+                places(Bundle.unpack(ManifestFiles.read(directory).pack("default")).manifests()));
     }
 
     @Test
@@ -157,7 +157,8 @@ final class ManifestFilesTest {
     }
 
     private String rejectionOfDirectory() {
-        return assertThrows(ConfigException.class, () -> ManifestFiles.pack(directory, "default"))
+        return assertThrows(
+                        ConfigException.class, () -> ManifestFiles.read(directory).pack("default"))
                 .getMessage();
     }
 
@@ -211,7 +212,7 @@ final class ManifestFilesTest {
         }
         Path file = Files.writeString(directory.resolve("a.yaml"), text);
 
-        Bundle stored = Bundle.unpack(ManifestFiles.pack(file, "default"));
+        Bundle stored = Bundle.unpack(ManifestFiles.read(file).pack("default"));
 
         assertEquals(7, stored.manifests().size());
         assertEquals(List.of("a.yaml:1 pod a", "a.yaml:2 pod b"), places(stored.select(_ -> true)));

@@ -145,7 +145,8 @@ final class OperationWiring implements StatusSource {
                         parts.resources().reader(),
                         parts.resources().catalog(),
                         parts.admin(),
-                        parts.config().network().loadBalancerPool());
+                        parts.config().network().loadBalancerPool(),
+                        parts.monitor()::outdatedServers);
         routes.add(new AddonRoutes(added)::before);
         parts.monitor().add(added);
         return added;

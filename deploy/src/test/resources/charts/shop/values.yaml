@@ -1,0 +1,2 @@
+tag: one
+extra: {}
