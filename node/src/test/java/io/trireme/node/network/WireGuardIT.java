@@ -37,7 +37,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.Socket;
-import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -219,7 +218,8 @@ final class WireGuardIT {
                         cluster.context(cluster.outside()),
                         cluster.commands(cluster.node(1)),
                         NEVER)) {
-            assertNothingInClear(WireGuardIT::sendEverywhere);
+            // A late reply to the packets above may still pass.
+            assertFalse(capture(WireGuardIT::sendEverywhere).contains(PLANTED));
         } finally {
             cluster.restartNetwork(1, NEVER);
         }
@@ -322,8 +322,9 @@ final class WireGuardIT {
     private static void send(TestHost from, String address, int port) throws Exception {
         try (var socket = from.udpFlow(address, port)) {
             socket.send(new DatagramPacket(PLANTED.getBytes(UTF_8), PLANTED.length()));
-        } catch (SocketException _) {
+        } catch (IOException e) {
             // The kernel tells a sender on the node that it has dropped the packet.
+            assertEquals("Operation not permitted", e.getMessage());
         }
     }
 
