@@ -222,4 +222,20 @@ final class PackageScriptsTest {
         assertEquals(1, run("sh", "packaging/debian/preinst", "install").code());
         maintain("preinst", "upgrade");
     }
+
+    @Test
+    void dpkgAcceptsTheControlFile() throws Exception {
+        Files.writeString(
+                Files.createDirectories(root.resolve("DEBIAN")).resolve("control"),
+                Files.readString(Path.of("packaging/debian/control")).replaceAll("@[A-Z]+@", "1"));
+
+        var ended =
+                run(
+                        "sh",
+                        "-c",
+                        "chmod 755 \"$0/DEBIAN\" && dpkg-deb --build \"$0\"",
+                        root.toString());
+
+        assertEquals(0, ended.code(), ended::toString);
+    }
 }
