@@ -122,7 +122,7 @@ final class UpgradeApplyCommand implements Callable<Integer> {
                         && !call(server, one -> Retry.call(one::takesSeveralPackages))) {
                     throw new RejectedException(
                             server.getKey()
-                                    + " runs a release that takes only one package, so machines that need another must opt out; see docs/tasks/upgrade.md");
+                                    + " runs a release that takes only one package, so machines that need another must opt out and be upgraded by hand; see docs/tasks/upgrade.md");
                 }
             }
             for (String warning : new FailoverCheck(client.api()).upgradeWarnings()) {
