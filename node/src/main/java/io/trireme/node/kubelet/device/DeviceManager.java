@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.NodeStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.ResourceStatus;
 import io.trireme.client.events.EventRecorder;
 import io.trireme.node.NodeContext;
 import io.trireme.node.cri.v1.Cri;
@@ -20,10 +21,11 @@ import io.trireme.node.kubelet.runtime.RuntimeInfo;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The devices of this node's pods. Calls for one pod must not overlap; other pods' may. */
@@ -95,14 +97,19 @@ public final class DeviceManager implements AutoCloseable {
     public void reportHealth(Pod pod, PodStatus status, PodStatus previous) {
         for (var container : pod.getSpec().getContainers()) {
             String name = container.getName();
-            var resources = new ArrayList<>(claims.healthOf(pod, container));
-            allocator.allocationsOf(pod, name).forEach(one -> resources.add(plugins.healthOf(one)));
-            if (resources.isEmpty()) {
-                findContainer(previous, name)
-                        .ifPresent(last -> resources.addAll(last.getAllocatedResourcesStatus()));
-            }
+            var resources = new TreeMap<String, ResourceStatus>();
+            Consumer<ResourceStatus> put = resource -> resources.put(resource.getName(), resource);
+            findContainer(previous, name)
+                    .ifPresent(last -> last.getAllocatedResourcesStatus().forEach(put));
+            claims.healthOf(pod, container).forEach(put);
+            allocator
+                    .allocationsOf(pod, name)
+                    .forEach(one -> plugins.findHealth(one).ifPresent(put));
             findContainer(status, name)
-                    .ifPresent(own -> own.setAllocatedResourcesStatus(resources));
+                    .ifPresent(
+                            own ->
+                                    own.setAllocatedResourcesStatus(
+                                            List.copyOf(resources.values())));
         }
     }
 

@@ -146,8 +146,13 @@ public final class DevicePlugins implements AutoCloseable {
         return findConnected(resource).map(DevicePlugin::healthyIds).orElse(List.of());
     }
 
-    public ResourceStatus healthOf(DeviceAllocation allocation) {
-        Set<String> unhealthy = unhealthyIds.getOrDefault(allocation.resource(), Set.of());
+    /** Empty until the plugin has listed its devices for this run of the agent. */
+    public Optional<ResourceStatus> findHealth(DeviceAllocation allocation) {
+        return Optional.ofNullable(unhealthyIds.get(allocation.resource()))
+                .map(unhealthy -> health(allocation, unhealthy));
+    }
+
+    private static ResourceStatus health(DeviceAllocation allocation, Set<String> unhealthy) {
         var devices = new ArrayList<ResourceHealth>();
         for (String id : allocation.ids()) {
             var device = new ResourceHealth();

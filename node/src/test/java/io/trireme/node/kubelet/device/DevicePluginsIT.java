@@ -360,7 +360,7 @@ final class DevicePluginsIT {
     }
 
     @Test
-    void lastHealthOutlastsThePluginAndTheAllocation() throws Exception {
+    void lastHealthOutlastsThePluginTheAgentAndTheAllocation() throws Exception {
         Pod pod = pod("first", 2);
         assertEquals("ab", run(pod));
         node.awaitHealth(pod, "app", GPU + " a Healthy", GPU + " b Healthy");
@@ -369,6 +369,9 @@ final class DevicePluginsIT {
         awaitAdvertised(GPU, "2 of 3");
         plugin.close();
         awaitAdvertised(GPU, "0 of 3");
+        node.awaitHealth(pod, "app", GPU + " a Healthy", GPU + " b Unhealthy");
+
+        node.start(root);
         node.awaitHealth(pod, "app", GPU + " a Healthy", GPU + " b Unhealthy");
 
         node.devices.release(pod);
