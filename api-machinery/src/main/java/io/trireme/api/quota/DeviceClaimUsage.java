@@ -109,8 +109,10 @@ record DeviceClaimUsage(RelatedObjects related) implements Usage {
                                 (ObjectNode one) ->
                                         Fields.text(one, "metadata", "creationTimestamp"))
                         .thenComparing(one -> Fields.text(one, "metadata", "name"));
+        boolean isNew = Fields.empty(claim.path("metadata"), "resourceVersion");
         return related.claims().get().stream()
-                .noneMatch(other -> isOwnedBy(other, pod) && age.compare(other, claim) < 0);
+                .noneMatch(
+                        other -> isOwnedBy(other, pod) && (isNew || age.compare(other, claim) < 0));
     }
 
     private static boolean isOwnedBy(ObjectNode claim, ObjectNode pod) {

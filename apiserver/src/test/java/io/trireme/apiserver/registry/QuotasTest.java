@@ -227,6 +227,6 @@ final class QuotasTest {
         AdmissionFixture.assertDenied(
                 403,
                 "used: requests.d.io/gpu=4, limited: requests.d.io/gpu=4",
-                claimTwoGpus("second", owned));
+                claimTwoGpus("another", owned));
     }
 }
