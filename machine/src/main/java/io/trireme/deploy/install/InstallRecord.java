@@ -81,6 +81,10 @@ record InstallRecord(String command, String options, String caHash) {
         return files.isInstalled() && read(files.installRecord()).command.equals("init");
     }
 
+    static boolean isWithoutAgent(MachineFiles files) throws IOException {
+        return files.isInstalled() && read(files.installRecord()).options.contains(" --no-agent");
+    }
+
     private static InstallRecord read(Path file) throws IOException {
         try {
             return JSON.readValue(Files.readAllBytes(file), InstallRecord.class);

@@ -63,6 +63,9 @@ public final class Join {
 
     /** Checks the cluster, the token and the machine, and describes what {@link #run} would do. */
     public String plan() throws IOException, InterruptedException {
+        if (addsAgent()) {
+            return new AddedAgent(machine, spec, token.caHash()).plan();
+        }
         requireSuitableToken();
         boolean resuming = !installRecord().isNew(machine.files());
         if (resuming && isConfigured()) {
@@ -77,6 +80,10 @@ public final class Join {
     }
 
     public void run() throws IOException, InterruptedException {
+        if (addsAgent()) {
+            new AddedAgent(machine, spec, token.caHash()).run();
+            return;
+        }
         requireSuitableToken();
         InstallRecord record = installRecord();
         boolean resuming = !record.isNew(machine.files());
@@ -103,6 +110,12 @@ public final class Join {
                             return true;
                         },
                         this::undo);
+    }
+
+    private boolean addsAgent() throws IOException {
+        return !spec.server()
+                && InstallRecord.isWithoutAgent(machine.files())
+                && machine.findServer().isPresent();
     }
 
     private void requireSuitableToken() {

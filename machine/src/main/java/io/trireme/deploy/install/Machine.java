@@ -171,8 +171,7 @@ public final class Machine implements AutoCloseable {
             throws IOException, InterruptedException {
         var checks = new Preflight(output::progress);
         checks.checkClock(now(), Files.getLastModifiedTime(launcher).toInstant());
-        boolean isNew = !Files.exists(files.installRecord());
-        if (isNew) {
+        if (!files.isInstalled()) {
             checks.checkStopped(services);
         }
         if (server.isPresent() && !services.isRunning(Service.SERVER)) {
@@ -186,7 +185,7 @@ public final class Machine implements AutoCloseable {
         if (agent.isPresent() && !services.isRunning(Service.AGENT)) {
             AgentConfig config = agentParser.apply(agent.get().arguments(files));
             var node = new NodePreflight(checks);
-            node.check(config, isNew);
+            node.check(config, !Files.exists(files.agentEnv()));
             server.ifPresent(own -> node.checkWireGuard(own.network().podNetwork()));
         }
         return checks;

@@ -39,7 +39,7 @@ final class NodePreflight {
     }
 
     /**
-     * @param isNew whether this is the first run on the machine
+     * @param isNew whether no agent has run on the machine
      */
     void check(AgentConfig agent, boolean isNew) throws IOException, InterruptedException {
         checkProgram("nft", "nftables");

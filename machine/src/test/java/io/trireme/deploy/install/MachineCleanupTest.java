@@ -11,7 +11,10 @@ import io.trireme.deploy.backup.BackupDirectory;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.join.ClusterTokens;
+import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.deploy.wait.Wait;
+import io.trireme.node.agent.CaHash;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -408,6 +411,32 @@ final class MachineCleanupTest {
         var listed =
                 new Unattended(machine, spec(Map.of()), List.of(new HostPort("192.0.2.11", 6443)));
         assertFails(RejectedException.class, "store exists", () -> listed.plan(secrets, false));
+    }
+
+    @Test
+    void agentIsAddedOnlyWithItsServersClusterNameAndAddress() throws Exception {
+        install(Map.of());
+        Files.delete(files.recoveryKey());
+        ClusterPki.openOrCreate(files.pki(), machine.now());
+        CaHash own = ClusterTokens.caHash(files.pki().resolve("ca.crt"));
+        String remedy = "pass --name a --address 192.0.2.11";
+
+        assertAgentRefused("another cluster", "a", "192.0.2.11", new CaHash("0".repeat(64)));
+        assertAgentRefused(remedy, "b", "192.0.2.11", own);
+        assertAgentRefused(remedy, "a", "192.0.2.12", own);
+        assertFalse(Files.exists(files.agentEnv()));
+        write(
+                files.agentEnv(),
+                new AgentEnv("https://a", own.toString(), List.of("--max-pods=5")).text());
+        assertAgentRefused("has other options", "a", "192.0.2.11", own);
+        assertEquals(Set.of(Service.SERVER), running);
+    }
+
+    private void assertAgentRefused(String message, String name, String address, CaHash cluster) {
+        var worker =
+                new MachineSpec(name, address, false, true, List.of(), new TreeMap<>(), List.of());
+        assertFails(
+                RejectedException.class, message, new AddedAgent(machine, worker, cluster)::run);
     }
 
     private void failInstallation(Waiter.Action leaveCluster)

@@ -1,0 +1,58 @@
+package io.trireme.deploy.install;
+
+import io.trireme.api.pem.Pem;
+import io.trireme.deploy.admin.RejectedException;
+import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.node.agent.CaHash;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * A worker's {@code join} on a server that was set up with {@code --no-agent}. The server keeps
+ * running, also if the agent fails.
+ */
+record AddedAgent(Machine machine, MachineSpec spec, CaHash caHash) {
+    String plan() throws IOException, InterruptedException {
+        var _ = check();
+        return "The server %s would also be a node.".formatted(spec.name());
+    }
+
+    void run() throws IOException, InterruptedException {
+        machine.startServersNode(check(), spec.name());
+    }
+
+    private AgentEnv check() throws IOException, InterruptedException {
+        ServerConfig server = machine.findServer().orElseThrow();
+        if (Pem.certificates(Files.readAllBytes(server.clientCa())).stream()
+                .map(CaHash::of)
+                .noneMatch(caHash::equals)) {
+            throw new RejectedException(
+                    "this machine belongs to another cluster; run `trireme leave` first");
+        }
+        var agent =
+                AgentEnv.of(new HostPort(spec.address(), server.apiBind().port()), caHash, spec);
+        requireFits(server, agent);
+        machine.check(Optional.of(server), Optional.of(agent)).requirePassed();
+        return agent;
+    }
+
+    private void requireFits(ServerConfig server, AgentEnv agent) throws IOException {
+        String address = server.raftBind().host();
+        if (!spec.name().equals(server.name()) || !spec.address().equals(address)) {
+            throw new RejectedException(
+                    "this machine has a server, whose name and address its node must share; pass --name %s --address %s"
+                            .formatted(server.name(), address));
+        }
+        Path file = machine.files().agentEnv();
+        if (Files.exists(file)
+                && !AgentEnv.read(machine.files()).options().equals(agent.options())) {
+            throw new RejectedException(
+                    "this machine's agent has other options; pass those in %s, or change that file and restart the agent"
+                            .formatted(file));
+        }
+    }
+}
