@@ -58,6 +58,13 @@ need_add_on_programs() {
   need_from_conda_forge helm kubernetes-helm
 }
 
+need_kubeadm_programs() {
+  local program
+  for program in kube-{apiserver,controller-manager,scheduler}; do need_from_conda_forge "$program" kubernetes-server=1.34; done
+  for program in kubeadm kubelet kube-proxy; do need_from_conda_forge "$program" kubernetes-node=1.34; done
+  need_from_conda_forge coredns coredns
+}
+
 # need_from_conda_forge PROGRAM PACKAGE
 need_from_conda_forge() {
   PATH=$PATH:$PWD/target/tools/$1/bin
@@ -179,7 +186,8 @@ run_all_tests() {
   start format "${maven_in_root[@]}" -N validate
   need_test_programs
   [[ $groups != *add-ons* ]] || need_add_on_programs
-  [[ $groups != *systemd* && $groups != *ceph* && $groups != *arm64* ]] || [ "$(id -u)" != 0 ] || need mmdebstrap "it builds Debian machines" mmdebstrap
+  [[ $groups != *kubeadm* ]] || need_kubeadm_programs
+  [[ $groups != *systemd* && $groups != *kubeadm* && $groups != *ceph* && $groups != *arm64* ]] || [ "$(id -u)" != 0 ] || need mmdebstrap "it builds Debian machines" mmdebstrap
   # Debian has no S3 server and no Helm, and not everybody has micromamba.
   PATH=$PATH:$PWD/target/tools/minio/bin:$PWD/target/tools/helm/bin
   (need_from_conda_forge helm kubernetes-helm) || exclude helm

@@ -64,6 +64,7 @@ final class NightlyScriptTest {
                         "image passed",
                         "package passed",
                         "systemd passed",
+                        "kubeadm passed",
                         "ceph passed",
                         "arm64 passed",
                         "upgrade passed",

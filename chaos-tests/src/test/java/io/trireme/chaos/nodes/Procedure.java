@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Types the commands of one section of docs/runbooks/recovery.md, in the page's order. */
+/** Types the commands of one section of a page of the manual, in the page's order. */
 final class Procedure {
-    private static final Path PAGE = Path.of("../docs/runbooks/recovery.md");
+    private static final Path RECOVERY = Path.of("../docs/runbooks/recovery.md");
     private static final String PRINTED_JOIN = "trireme join …";
 
     /** The commands that would ask on a terminal. */
@@ -39,11 +39,16 @@ final class Procedure {
      * @param values for the section's placeholders
      */
     Procedure(Shell shell, String heading, Map<String, String> values) throws IOException {
+        this(shell, RECOVERY, heading, values);
+    }
+
+    Procedure(Shell shell, Path page, String heading, Map<String, String> values)
+            throws IOException {
         this.shell = shell;
         this.values = values;
         this.lines =
-                Files.readAllLines(PAGE).stream()
-                        .dropWhile(line -> !line.equals("## " + heading))
+                Files.readAllLines(page).stream()
+                        .dropWhile(line -> !line.endsWith("## " + heading))
                         .skip(1)
                         .takeWhile(line -> !line.startsWith("#"))
                         .filter(line -> line.startsWith("    "))
@@ -88,23 +93,29 @@ final class Procedure {
             typed = typed.replace(value.getKey(), value.getValue());
         }
         if (typed.startsWith(PRINTED_JOIN)) {
+            String options = typed.substring(PRINTED_JOIN.length()).replace(" --worker", "");
             typed =
                     joins.stream()
-                            .filter(
-                                    line ->
-                                            line.contains("--worker")
-                                                    == command.contains("--worker"))
-                            .filter(line -> !line.contains(" --name ") || line.contains(machine))
-                            .findFirst()
-                            .orElseThrow(
-                                    () ->
-                                            new AssertionError(
-                                                    "no join line for "
-                                                            + machine
-                                                            + " in "
-                                                            + joins));
+                                    .filter(
+                                            line ->
+                                                    line.contains("--worker")
+                                                            == command.contains("--worker"))
+                                    .filter(
+                                            line ->
+                                                    !line.contains(" --name ")
+                                                            || line.contains(machine))
+                                    .findFirst()
+                                    .orElseThrow(
+                                            () ->
+                                                    new AssertionError(
+                                                            "no join line for "
+                                                                    + machine
+                                                                    + " in "
+                                                                    + joins))
+                            + options;
         }
-        if (typed.matches("trireme (init|join) .*")) {
+        if (typed.matches("trireme (init|join) .*")
+                && !typed.matches(".*--(no-agent|eviction-hard).*")) {
             return typed + InstallIT.NO_EVICTION;
         }
         return ASKING.matcher(typed).matches() ? typed + " --yes" : typed;
