@@ -56,6 +56,7 @@ final class ChartsIT {
         stopsAtAFailedHookUntilTheCommandIsRepeated();
         assertEquals(password, secret("password"));
         assertEquals("db://" + password + "@two", secret("url"));
+        assertTrue(cluster.exists(SHOP + "secrets/only-in-one"));
 
         assertContains("--hooks runs it", cluster.addon(0, "remove", "shop", "--dry-run"));
         cluster.addon(0, "remove", "shop", "--hooks", "--yes", "--no-wait");
@@ -63,7 +64,7 @@ final class ChartsIT {
         assertTrue(cluster.exists(SETTINGS));
         end(erase, 0);
         eventually().until(() -> !cluster.addon(0, "list").contains("shop"));
-        assertFalse(cluster.exists(SETTINGS));
+        assertFalse(cluster.exists(SETTINGS) || cluster.exists(SHOP + "secrets/only-in-one"));
     }
 
     private void installsInTheOrderOfItsHooksAcrossARestart() throws Exception {

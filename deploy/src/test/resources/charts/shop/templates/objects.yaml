@@ -23,3 +23,9 @@ data:
 apiVersion: example.com/v1
 kind: Cart
 metadata: {name: first}
+{{- if eq .Values.tag "one" }}
+---
+apiVersion: v1
+kind: Secret
+metadata: {name: only-in-one}
+{{- end }}

@@ -93,7 +93,7 @@ final class AddonSource {
             names = "--regenerate",
             paramLabel = "WHAT",
             description =
-                    "replace what the chart has generated: certificates, or all, which includes passwords")
+                    "replace what the chart has generated: certificates, those of one object such as secret/NAME, or all")
     private Optional<String> regenerate = Optional.empty();
 
     /** Without a value and a chart, {@code --version} is the flag that every command has. */
@@ -113,8 +113,8 @@ final class AddonSource {
         require(reference.filter(String::isBlank).isEmpty(), "--chart must not be empty");
         require(version.filter(String::isBlank).isEmpty(), "--version needs the chart's version");
         require(
-                regenerate.orElse("all").matches("all|certificates"),
-                "--regenerate must be certificates or all");
+                regenerate.orElse("all").matches("all|certificates|[a-z]+/.+"),
+                "--regenerate must be certificates, KIND/NAME or all");
         Change change =
                 files.isPresent()
                         ? readFiles(files.get(), cluster, deleteData, say)

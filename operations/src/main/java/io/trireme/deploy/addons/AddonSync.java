@@ -49,6 +49,7 @@ final class AddonSync {
     private final List<ObjectRef> kept = new ArrayList<>();
     private Stored<State> stored;
     private boolean errors;
+    private boolean updatesChart;
 
     /** Whether an object that was applied is not healthy yet. */
     private boolean starting;
@@ -218,8 +219,9 @@ final class AddonSync {
         }
     }
 
-    /** Keeps an object that has become a hook from being pruned. Call it after {@link #apply}. */
-    void releaseHooks(Bundle bundle) {
+    /** Spares a chart's Secrets, and objects that have become hooks, in {@link #prune}. */
+    void spare(Bundle bundle) {
+        updatesChart = bundle.chart().isPresent();
         inventory
                 .keySet()
                 .removeIf(object -> !wanted.containsKey(object) && bundle.hasHook(object));
@@ -258,7 +260,7 @@ final class AddonSync {
             throws InterruptedException {
         ObjectRef object = entry.object();
         Optional<Leftover> found =
-                new Pruner(parts.ownership(), parts.client(), parts.reader())
+                new Pruner(parts.ownership(), parts.client(), parts.reader(), updatesChart)
                         .inspect(entry, others, deleteData);
         switch (found.map(one -> one.decision().fate()).orElse(Ownership.Fate.RELEASE)) {
             case RELEASE -> inventory.remove(object);
@@ -268,9 +270,7 @@ final class AddonSync {
     }
 
     private void delete(ObjectRef object, Leftover leftover) throws InterruptedException {
-        if (!leftover.live().path("metadata").has("deletionTimestamp")) {
-            parts.client().delete(leftover.resource(), object, leftover.live());
-        }
+        parts.client().delete(leftover.resource(), object, leftover.live());
         var remaining = parts.client().find(leftover.resource(), object);
         if (remaining.isEmpty()) {
             inventory.remove(object);

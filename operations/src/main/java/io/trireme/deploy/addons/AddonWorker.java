@@ -154,7 +154,7 @@ final class AddonWorker {
                 new HookRunner(
                         parts, pass, current, current.chart().isPresent() ? hooks(spec) : NO_HOOKS);
         if (hooks.runBefore() && pass.apply(current.select(served), current.namespace())) {
-            pass.releaseHooks(current);
+            pass.spare(current);
             pass.prune(spec.deleteData());
             // As in Helm, these do not wait for the workloads, which may be waiting for them.
             if (!pass.hasErrors()) {

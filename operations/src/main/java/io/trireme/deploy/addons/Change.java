@@ -34,7 +34,7 @@ public record Change(
     /** Whether Helm has installed the chart already. */
     public static final String ADOPTS_RELEASE = "adopts-release";
 
-    /** The generated values to replace: {@code certificates} or {@code all}. */
+    /** The generated values to replace: {@code certificates}, {@code KIND/NAME} or {@code all}. */
     public static final String REGENERATE = "regenerate";
 
     /** What to do with the add-on. */

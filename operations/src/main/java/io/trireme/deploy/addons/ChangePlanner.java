@@ -88,7 +88,13 @@ final class ChangePlanner {
         if (change.action() == Change.Action.FORGET) {
             remaining.keySet().forEach(object -> add("keep", object, ""));
         } else {
-            planPrune(reader, change.deleteData());
+            planPrune(
+                    new Pruner(
+                            ownership,
+                            client,
+                            reader,
+                            !change.removes()
+                                    && draft.bundle().flatMap(Bundle::chart).isPresent()));
         }
         for (String event : draft.hooks().events()) {
             Bundle bundle = draft.bundle().orElseThrow();
@@ -234,12 +240,11 @@ final class ChangePlanner {
         }
     }
 
-    private void planPrune(ObjectReader reader, boolean deleteData) throws InterruptedException {
-        var pruner = new Pruner(ownership, client, reader);
+    private void planPrune(Pruner pruner) throws InterruptedException {
         var order = Comparator.comparing((Entry one) -> Stage.of(one.object())).reversed();
         for (Entry entry : remaining.values().stream().sorted(order).toList()) {
             try {
-                pruner.inspect(entry, others, deleteData)
+                pruner.inspect(entry, others, change.deleteData())
                         .map(Pruner.Leftover::decision)
                         .ifPresent(
                                 decision ->

@@ -140,8 +140,22 @@ final class DynamicClient {
 
     /** Deletes an object only if it is still as it was read. Its dependents follow. */
     void delete(Resource resource, ObjectRef object, JsonNode live) throws InterruptedException {
+        delete(resource, object, live, "Background");
+    }
+
+    /** As {@link #delete}, but the object stays until its dependents are gone. */
+    void deleteInForeground(Resource resource, ObjectRef object, JsonNode live)
+            throws InterruptedException {
+        delete(resource, object, live, "Foreground");
+    }
+
+    private void delete(Resource resource, ObjectRef object, JsonNode live, String policy)
+            throws InterruptedException {
+        if (live.path("metadata").has("deletionTimestamp")) {
+            return;
+        }
         ObjectNode options = JsonNodeFactory.instance.objectNode();
-        options.put("propagationPolicy", "Background")
+        options.put("propagationPolicy", policy)
                 .putObject("preconditions")
                 .put("uid", live.at("/metadata/uid").asString(""))
                 .put("resourceVersion", live.at("/metadata/resourceVersion").asString(""));

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -41,6 +42,12 @@ final class GeneratedValues {
     private final List<Step> steps = new ArrayList<>();
 
     private record Value(Manifest manifest, String path, TextField field, String second) {
+        String object() {
+            return manifest.written().kind().toLowerCase(Locale.ROOT)
+                    + "/"
+                    + manifest.written().name();
+        }
+
         /** Such a checksum or time is there to restart pods. */
         boolean restartsPods() {
             return path.contains(POD_METADATA);
@@ -98,17 +105,7 @@ final class GeneratedValues {
     Bundle keep(Optional<Bundle> stored, Map<Manifest, JsonNode> live) {
         var previous = new HashMap<Value, String>();
         for (Value value : values) {
-            Stream.concat(
-                            stored
-                                    .flatMap(old -> old.find(value.manifest()))
-                                    .map(Manifest::tree)
-                                    .stream(),
-                            Stream.ofNullable(live.get(value.manifest())))
-                    .flatMap(object -> Stream.ofNullable(TextField.allOf(object).get(value.path())))
-                    .map(TextField::text)
-                    .filter(text -> !text.isEmpty())
-                    .findFirst()
-                    .ifPresent(text -> previous.put(value, text));
+            findPrevious(value, stored, live).ifPresent(text -> previous.put(value, text));
         }
         if (!stored.map(Bundle::valuesDigest).equals(Optional.of(given.valuesDigest()))) {
             values.removeAll(previous.keySet().stream().filter(this::hashesGivenPassword).toList());
@@ -118,6 +115,13 @@ final class GeneratedValues {
                 .filter(previous::containsKey)
                 .forEach(value -> keep(value, previous.get(value)));
         data.stream().filter(value -> !previous.containsKey(value)).forEach(this::add);
+        if (!regenerate.isEmpty()
+                && steps.stream().noneMatch(step -> step.action().equals("regenerate"))) {
+            throw new RejectedException(
+                    "--regenerate "
+                            + regenerate
+                            + " matches no value that would be kept. Nothing was changed");
+        }
         if (stored.map(GeneratedValues::configuration)
                 .equals(Optional.of(configuration(result())))) {
             values.stream()
@@ -125,6 +129,23 @@ final class GeneratedValues {
                     .forEach(value -> value.field().setter().accept(previous.get(value)));
         }
         return result();
+    }
+
+    private Optional<String> findPrevious(
+            Value value, Optional<Bundle> stored, Map<Manifest, JsonNode> live) {
+        var sources = new ArrayList<JsonNode>();
+        stored.flatMap(old -> old.find(value.manifest())).ifPresent(one -> sources.add(one.tree()));
+        if (live.containsKey(value.manifest())) {
+            // A hook is not repaired, so the user may have changed its password.
+            sources.add(
+                    given.hooks().contains(value.manifest()) ? 0 : sources.size(),
+                    live.get(value.manifest()));
+        }
+        return sources.stream()
+                .flatMap(object -> Stream.ofNullable(TextField.allOf(object).get(value.path())))
+                .map(TextField::text)
+                .filter(text -> !text.isEmpty())
+                .findFirst();
     }
 
     /** Only its salt is random, so it must follow the user's values. */
@@ -146,7 +167,9 @@ final class GeneratedValues {
         Replacement known = substitute(value);
         String result = known.result();
         if (!known.first().equals(known.second())) {
-            if (regenerate.equals("all") || (regenerate.equals("certificates") && isPem(result))) {
+            if (regenerate.equals("all")
+                    || regenerate.equals(value.object())
+                    || (regenerate.equals("certificates") && isPem(result))) {
                 step("regenerate", value, "gets a new value");
             } else {
                 requireSameSurroundings(value, known, previous);
@@ -189,11 +212,27 @@ final class GeneratedValues {
         List<String> lines = lines(next.first());
         List<String> fixed = lines.stream().filter(lines(next.second())::contains).toList();
         List<String> before = lines(previous);
-        if (!fixed.isEmpty() && (before.size() != lines.size() || !before.containsAll(fixed))) {
+        boolean changed =
+                fixed.isEmpty()
+                        ? value.manifest().written().hasKind("Secret")
+                                && hasOtherWords(next, previous)
+                        : before.size() != lines.size() || !before.containsAll(fixed);
+        if (changed) {
             throw new RejectedException(
-                    "%s: %s has changed, but also holds a generated value. Set that value in the chart's values, or pass --regenerate all. Nothing was changed"
-                            .formatted(value.manifest().written(), value.path()));
+                    "%s: %s has changed, but also holds a generated value. Set that value in the chart's values, or pass --regenerate %s. Nothing was changed"
+                            .formatted(value.manifest().written(), value.path(), value.object()));
         }
+    }
+
+    /** For one line, such as a URL. Random text rarely shares four characters by chance. */
+    private static boolean hasOtherWords(Replacement next, String previous) {
+        List<String> fixed =
+                words(next.first()).stream().filter(words(next.second())::contains).toList();
+        return String.join("", fixed).length() >= 4 && !words(previous).containsAll(fixed);
+    }
+
+    private static List<String> words(String text) {
+        return List.of(String.join(" ", lines(text)).split("[\\s:@=;,\"]+", -1));
     }
 
     private static List<String> lines(String text) {

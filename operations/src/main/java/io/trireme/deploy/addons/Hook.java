@@ -74,6 +74,6 @@ record Hook(Manifest manifest, List<String> events, int weight, List<String> del
 
     boolean isDeletedAfterSuccess() {
         return deletePolicies.contains("hook-succeeded")
-                && Stage.of(manifest.written()) != Stage.DEFINITIONS;
+                && !Ownership.holdsData(manifest.written());
     }
 }

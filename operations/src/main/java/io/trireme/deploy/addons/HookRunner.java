@@ -116,7 +116,8 @@ final class HookRunner {
             return false;
         }
         if (hook.replaces()) {
-            parts.client().delete(target.resource(), target.object(), old);
+            // Two migrations must not run at once.
+            parts.client().deleteInForeground(target.resource(), target.object(), old);
             if (find(target).isPresent()) {
                 pass.report(finding(target, Health.waiting("the earlier one is being deleted")));
                 return false;

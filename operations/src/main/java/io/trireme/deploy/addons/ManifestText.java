@@ -52,6 +52,14 @@ final class ManifestText {
         var parser = new ManifestText(template);
         try {
             if (YamlTrees.parse(document.getBytes(UTF_8)).value() instanceof ObjectNode object) {
+                if (object.at("/metadata/generateName").isString()) {
+                    // An apply needs a name, and a hook of that name is replaced anyway.
+                    var metadata = object.withObjectProperty("metadata");
+                    metadata.put(
+                            "name",
+                            metadata.path("name")
+                                    .asString(metadata.remove("generateName").asString() + "hook"));
+                }
                 parser.add(object, 0);
             }
         } catch (ApiStatusException e) {

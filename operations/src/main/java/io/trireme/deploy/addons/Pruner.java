@@ -13,8 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The check of an object that has left the manifests, which the plan and the controller share. */
-record Pruner(Ownership ownership, DynamicClient client, ObjectReader reader) {
+/**
+ * The check of an object that has left the manifests, which the plan and the controller share.
+ *
+ * @param updatesChart a chart may render its password only while the Secret does not exist
+ */
+record Pruner(
+        Ownership ownership, DynamicClient client, ObjectReader reader, boolean updatesChart) {
     private static final GroupResource CLAIMS = new GroupResource("", "persistentvolumeclaims");
     private static final GroupResource SETS = new GroupResource("apps", "statefulsets");
 
@@ -34,12 +39,21 @@ record Pruner(Ownership ownership, DynamicClient client, ObjectReader reader) {
                                 new Leftover(
                                         resource.get(),
                                         live,
-                                        ownership.planPrune(
-                                                object,
-                                                live,
-                                                others,
-                                                claims(object.namespace()),
-                                                deleteData)));
+                                        decide(object, live, others, deleteData)));
+    }
+
+    private Decision decide(
+            ObjectRef object, JsonNode live, Map<String, State> others, boolean deleteData) {
+        Decision decision =
+                ownership.planPrune(object, live, others, claims(object.namespace()), deleteData);
+        return updatesChart
+                        && !deleteData
+                        && object.hasKind("Secret")
+                        && decision.fate() == Ownership.Fate.DELETE
+                ? new Decision(
+                        Ownership.Fate.KEEP,
+                        "it may hold a generated password; --delete-data deletes it")
+                : decision;
     }
 
     private List<JsonNode> claims(String namespace) {

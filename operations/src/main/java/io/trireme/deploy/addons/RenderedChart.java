@@ -44,11 +44,14 @@ public final class RenderedChart {
         return !manifest.file().contains("/templates/");
     }
 
-    /** The CRDs that would exist when {@code helm install} renders the templates. */
+    /**
+     * The CRDs that would exist when {@code helm install} renders the templates, without their
+     * large schemas.
+     */
     public Set<JsonNode> definitions() {
         return manifests.stream()
                 .filter(one -> isInCrds(one) && Stage.of(one.written()) == Stage.DEFINITIONS)
-                .map(Manifest::tree)
+                .map(RenderedChart::withoutSchemas)
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
@@ -78,6 +81,16 @@ public final class RenderedChart {
         differing.removeAll(Set.copyOf(manifests));
         String digest = values.isEmpty() ? "" : Sha256.hex(values.toString());
         return new Bundle(namespace, objects, new Bundle.Chart(hooks, differing, digest)).pack();
+    }
+
+    private static JsonNode withoutSchemas(Manifest definition) {
+        ObjectNode tree = definition.tree();
+        for (JsonNode version : tree.at("/spec/versions")) {
+            if (version instanceof ObjectNode object) {
+                object.remove("schema");
+            }
+        }
+        return tree;
     }
 
     private static Manifest markAsHelmDoes(Manifest manifest, String release, String namespace) {

@@ -36,6 +36,8 @@ final class GeneratedValuesTest {
         assertEquals(render(chosen, "", ""), update(PASSWORD, chosen, ""));
         assertEquals(render(chosen, "", ""), update(chosen, PASSWORD, ""));
         assertEquals(render(PASSWORD, "one", "one"), update(PASSWORD, PASSWORD, "all"));
+        assertEquals(render(PASSWORD, "one", "one"), update(PASSWORD, PASSWORD, "secret/a"));
+        assertThrows(RejectedException.class, () -> update(PASSWORD, PASSWORD, "secret/b"));
     }
 
     @Test
@@ -83,12 +85,15 @@ final class GeneratedValuesTest {
     }
 
     @Test
-    void changeOfAFileThatAloneHoldsThePasswordIsRejected() {
-        String file = SECRET.formatted("stringData: {file: \"port=1\\nkey=RANDOM\"}");
+    void changeOfATextThatAloneHoldsThePasswordIsRejected() {
+        for (String text : List.of("port=1\\nkey=RANDOM", "db://me:RANDOM@host?port=1")) {
+            String secret = SECRET.formatted("stringData: {text: \"" + text + "\"}");
 
-        assertEquals(render(file, "old", "old"), update(file, file, ""));
-        assertThrows(
-                RejectedException.class, () -> update(file, file.replace("port=1", "port=2"), ""));
+            assertEquals(render(secret, "old", "old"), update(secret, secret, ""));
+            assertThrows(
+                    RejectedException.class,
+                    () -> update(secret, secret.replace("port=1", "port=2"), ""));
+        }
     }
 
     @Test
