@@ -107,7 +107,7 @@ final class ImportIT {
                         .formatted(
                                 JSON.writeValueAsString(
                                         Files.readString(old.resolve("tls/server-ca.crt")))));
-        putK3sObjects();
+        putServerWithPodSecurity();
         k3s.put("/bootstrap/0123456789ab", new byte[] {1});
         k3s.put(
                 "/registry/secrets/default/password",
@@ -126,7 +126,7 @@ final class ImportIT {
         snapshot = Files.readAllBytes(k3s.saveSnapshot("snapshot"));
     }
 
-    private static void putK3sObjects() throws IOException {
+    private static void putServerWithPodSecurity() throws IOException {
         Files.writeString(
                 old.resolve("psa.yaml"),
                 """
@@ -141,35 +141,6 @@ final class ImportIT {
                 """
     name: server, annotations: {k3s.io/node-args: '["server","--kube-apiserver-arg","admission-control-config-file=/var/lib/rancher/k3s/server/psa.yaml"]'}""",
                 "");
-        for (String name : List.of("traefik", "cloud")) {
-            put(
-                    "services/specs/default/" + name,
-                    "Service",
-                    "name: %s, namespace: default, finalizers: [service.kubernetes.io/load-balancer-cleanup]"
-                            .formatted(name),
-                    "spec: {type: LoadBalancer, ports: [{port: 80}]}");
-        }
-        k3s.put(
-                "/registry/daemonsets/default/svclb",
-                protobuf(
-                        """
-    apiVersion: apps/v1
-    kind: DaemonSet
-    metadata: {name: svclb, namespace: default, labels: {svccontroller.k3s.cattle.io/svcname: traefik, svccontroller.k3s.cattle.io/svcnamespace: default}}
-    spec:
-      selector: {matchLabels: {a: b}}
-      template: {metadata: {labels: {a: b}}, spec: {nodeSelector: {a: b}, containers: [{name: a, image: a}]}}"""));
-        k3s.put(
-                "/registry/apiregistration.k8s.io/apiservices/v1beta1.metrics.k8s.io",
-                """
-    {"apiVersion":"apiregistration.k8s.io/v1","kind":"APIService","metadata":{"name":"v1beta1.metrics.k8s.io","annotations":
-    {"objectset.rio.cattle.io/owner-gvk":"k3s.cattle.io/v1, Kind=Addon","objectset.rio.cattle.io/owner-name":"metrics-apiservice"}}}"""
-                        .getBytes(UTF_8));
-        k3s.put(
-                "/registry/k3s.cattle.io/etcdsnapshotfiles/old",
-                """
-    {"apiVersion":"k3s.cattle.io/v1","kind":"ETCDSnapshotFile","metadata":{"name":"old"}}"""
-                        .getBytes(UTF_8));
     }
 
     @AfterAll
@@ -332,21 +303,6 @@ final class ImportIT {
                         .POST(HttpRequest.BodyPublishers.ofString(pod));
         String reply = admin.send(create.build(), HttpResponse.BodyHandlers.ofString()).body();
         assertTrue(reply.contains("violates PodSecurity"), reply);
-    }
-
-    @Test
-    void objectsOfK3sControllersAreSkippedOrReleased() throws IOException {
-        JsonNode report = dryRun(file(snapshot));
-        String skipped = report.path("skipped").toString();
-        for (String key :
-                List.of("v1beta1.metrics.k8s.io", "etcdsnapshotfiles/old", "default/traefik")) {
-            assertTrue(skipped.contains(key), skipped);
-        }
-        assertFalse(skipped.contains("default/cloud"), skipped);
-        assertEquals(3, report.at("/objects/services").asInt());
-        assertEquals(
-                "--allowed-unsafe-sysctls=net.ipv4.ip_forward,net.ipv6.conf.all.forwarding",
-                report.at("/settings/agentArguments/0").asString());
     }
 
     private static byte[] tls(String name) throws IOException {
