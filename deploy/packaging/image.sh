@@ -22,7 +22,8 @@ add_trireme() {
   described=$("$tree/bin/trireme" --version)
   { read -r _ version _ && read -r _ commit; } <<<"$described"
   "$tree/runtime/bin/java" -XX:TieredStopAtLevel=1 -cp "$tree/lib/*" io.trireme.deploy.PackageFiles "$tree/share"
-  rm -r "${tree:?}"/{bin,trireme,lib/launch.sh,share/{systemd,examples,man,completion}}
+  rm -r "${tree:?}"/{bin,trireme,lib/launch.sh}
+  find "$tree/share" -mindepth 1 -maxdepth 1 ! -name licenses -exec rm -r {} +
 }
 
 # Otherwise each start would unpack them into /tmp, which may be mounted noexec.

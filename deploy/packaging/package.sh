@@ -24,7 +24,7 @@ modules+=,jdk.net,jdk.security.auth,jdk.unsupported
 size_max=$((180 << 20))
 
 usage() {
-  echo "usage: ./trireme package [--arch amd64|arm64] [--jdk DIRECTORY] [tar] [deb] [rpm]" >&2
+  echo "usage: ./trireme package [--arch amd64|arm64] [--jdk DIRECTORY] [tar] [deb] [rpm], or: ./trireme package image" >&2
   exit 2
 }
 

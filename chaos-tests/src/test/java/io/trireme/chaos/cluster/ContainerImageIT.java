@@ -48,7 +48,8 @@ final class ContainerImageIT {
                   kubectl create namespace shop
                   kubectl -n shop create deployment web --image=web --replicas=3
                   kubectl -n shop rollout status deployment web
-                  kubectl delete namespace shop
+                  kubectl -n shop create token default >/dev/null
+                              kubectl delete namespace shop
                 } >&2
                 kubectl get nodes,pods --all-namespaces -o name
                 """

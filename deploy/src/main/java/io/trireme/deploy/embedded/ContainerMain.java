@@ -3,8 +3,11 @@ package io.trireme.deploy.embedded;
 import com.google.common.base.Throwables;
 
 import io.trireme.apiserver.http.ServerStartException;
+import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ConfigText;
 import io.trireme.deploy.join.KubeconfigText;
+import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.DiskFullException;
 
@@ -37,17 +40,9 @@ final class ContainerMain {
         }
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
-        var stop = new CompletableFuture<Void>();
         var exitCode = new CompletableFuture<Integer>();
-        Runnable shutdown =
-                () -> {
-                    stop.complete(null);
-                    // The JVM's own code after SIGTERM is 143, which looks like a failure.
-                    Runtime.getRuntime().halt(exitCode.join());
-                };
-        Runtime.getRuntime().addShutdownHook(new Thread(shutdown, "shutdown"));
         try {
-            run(ContainerOptions.parse(System.getenv(), List.of(arguments)), stop);
+            run(ContainerOptions.parse(System.getenv(), List.of(arguments)), exitCode);
             exitCode.complete(0);
         } catch (ConfigException e) {
             System.err.println("trireme: " + e.getMessage());
@@ -62,16 +57,21 @@ final class ContainerMain {
         System.exit(exitCode.join());
     }
 
-    /** Returns after {@code stop} has completed and all files are deleted. */
-    static void run(ContainerOptions options, CompletableFuture<?> stop)
+    /**
+     * Returns after a signal, when all files are deleted. A signal during the start ends the JVM at
+     * once.
+     */
+    private static void run(ContainerOptions options, CompletableFuture<Integer> exitCode)
             throws IOException, InterruptedException {
         ContainerKubeconfig.requireWritable(
                 Path.of(System.getProperty("java.io.tmpdir")), "the cluster's data");
         var kubeconfig = ContainerKubeconfig.prepare(options.kubeconfig());
-        var names = List.of(options.server().host(), options.bind().reachedHere().host());
+
         try (var controlPlane =
                         EmbeddedControlPlane.open(
-                                options.settings(), Optional.of(options.bind()), names);
+                                ContainerMain::writeCluster,
+                                options.settings(),
+                                Optional.of(options.bind()));
                 kubeconfig) {
             controlPlane.addHollowNodes(options.nodes());
             String text =
@@ -82,6 +82,7 @@ final class ContainerMain {
                                     "admin",
                                     Files.readAllBytes(controlPlane.certificate()),
                                     Files.readAllBytes(controlPlane.key()));
+            var stop = catchSignal(exitCode);
             kubeconfig.publish(
                     text,
                     options.kubeconfigPort()
@@ -97,5 +98,30 @@ final class ContainerMain {
                 throw new IOException("the control plane stopped: " + fault.getMessage(), fault);
             }
         }
+    }
+
+    /**
+     * Completes on SIGTERM or SIGINT. The JVM then waits for the exit code; its own, 143, looks
+     * like a failure.
+     */
+    private static CompletableFuture<Void> catchSignal(CompletableFuture<Integer> exitCode) {
+        var signal = new CompletableFuture<Void>();
+        Runnable shutdown =
+                () -> {
+                    signal.complete(null);
+                    Runtime.getRuntime().halt(exitCode.join());
+                };
+        Runtime.getRuntime().addShutdownHook(new Thread(shutdown, "shutdown"));
+        return signal;
+    }
+
+    /** Leaves out an RSA key for tokens and the etcd API, which slow the start. */
+    static LocalCluster writeCluster(Path folder) throws IOException {
+        ClusterPki.createEcTokenKey(folder.resolve("pki"));
+        var cluster = LocalCluster.forThisProcess(folder, 1);
+        Path file = cluster.configurationFile(cluster.layout().servers().getFirst().name());
+        Files.writeString(
+                file, ConfigText.read(file).remove("etcd-bind").remove("etcd-members").text());
+        return cluster;
     }
 }

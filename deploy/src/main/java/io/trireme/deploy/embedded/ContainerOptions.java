@@ -59,16 +59,24 @@ record ContainerOptions(
         if (arguments.stream().anyMatch(argument -> argument.startsWith("--api-bind="))) {
             throw new ConfigException("set TRIREME_BIND instead of --api-bind");
         }
-        var settings = new ArrayList<>(List.of("--allowed-destinations=" + PRIVATE_NETWORKS));
-        settings.addAll(arguments);
+        HostPort server = findAddress(environment, "TRIREME_SERVER").orElse(bind.reachedHere());
         return new ContainerOptions(
                 findNumber(environment, "TRIREME_NODES", 0, NODES_MAX).orElse(3),
                 bind,
-                findAddress(environment, "TRIREME_SERVER").orElse(bind.reachedHere()),
+                server,
                 Path.of(find(environment, "TRIREME_KUBECONFIG").orElse("/tmp/kubeconfig"))
                         .toAbsolutePath(),
                 findNumber(environment, "TRIREME_KUBECONFIG_PORT", 1, PORT_MAX),
-                List.copyOf(settings));
+                settings(arguments, server.host() + "," + bind.reachedHere().host()));
+    }
+
+    /** The last value of a key counts. The user's certificate names add to ours. */
+    private static List<String> settings(List<String> arguments, String hosts) {
+        String key = "--" + CertificateNames.KEY + "=";
+        var settings =
+                new ArrayList<>(List.of("--allowed-destinations=" + PRIVATE_NETWORKS, key + hosts));
+        arguments.forEach(one -> settings.add(one.startsWith(key) ? one + "," + hosts : one));
+        return List.copyOf(settings);
     }
 
     private static Optional<String> find(Map<String, String> environment, String name) {

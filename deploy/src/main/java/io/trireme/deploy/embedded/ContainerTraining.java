@@ -4,6 +4,8 @@ import io.trireme.deploy.training.TrainingLoad;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * The run that the container image's AOT cache records: a start, and one round of common requests.
@@ -12,7 +14,9 @@ final class ContainerTraining {
     private ContainerTraining() {}
 
     static void main() throws IOException, InterruptedException {
-        try (var controlPlane = EmbeddedControlPlane.open()) {
+        try (var controlPlane =
+                EmbeddedControlPlane.open(
+                        ContainerMain::writeCluster, List.of(), Optional.empty())) {
             controlPlane.addHollowNodes(1);
             TrainingLoad.run(controlPlane.transport(), Duration.ZERO);
         }

@@ -9,10 +9,10 @@ import io.trireme.client.ResourceClient;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
+import io.trireme.deploy.certificates.ApiCertificateNames;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
-import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.deploy.server.Server;
 import io.trireme.deploy.wait.Wait;
@@ -73,32 +73,35 @@ public final class EmbeddedControlPlane implements AutoCloseable {
      */
     public static EmbeddedControlPlane open(List<String> settings)
             throws IOException, InterruptedException {
-        return open(settings, Optional.empty(), List.of());
+        return open(folder -> LocalCluster.forThisProcess(folder, 1), settings, Optional.empty());
+    }
+
+    /** Writes a cluster of one server into an empty directory. */
+    @FunctionalInterface
+    interface ClusterFiles {
+        LocalCluster write(Path folder) throws IOException;
     }
 
     /**
      * Like {@link #open(List)}, for clients on other machines.
      *
      * @param bind replaces the free loopback port, to which {@link #kubeconfig} still leads
-     * @param names additional names for the API server's certificate
      */
     static EmbeddedControlPlane open(
-            List<String> settings, Optional<HostPort> bind, List<String> names)
+            ClusterFiles files, List<String> settings, Optional<HostPort> bind)
             throws IOException, InterruptedException {
         Path folder = Files.createTempDirectory("trireme-");
         try {
-            var cluster = LocalCluster.forThisProcess(folder, 1);
+            var cluster = files.write(folder);
             var all = new ArrayList<>(List.of("--backup-interval=0", "--archive-retention=0"));
             all.addAll(settings);
             // There is no balancer, so the server itself listens where the kubeconfig leads.
             HostPort api = bind.orElse(cluster.layout().balancer());
             all.add("--api-bind=" + api);
             String name = cluster.layout().servers().getFirst().name();
-            if (!names.isEmpty()) {
-                ClusterPki.openOrCreate(cluster.pkiFolder(), Instant.now())
-                        .issueServer(name, names);
-            }
+
             var config = cluster.configuration(name, all.toArray(String[]::new));
+            new ApiCertificateNames(config).addMissing(Instant.now());
             var server = Server.open(config, InstantSource.system(), new SecureRandom());
             var opened = new EmbeddedControlPlane(cluster, server, api.reachedHere().url());
             try {

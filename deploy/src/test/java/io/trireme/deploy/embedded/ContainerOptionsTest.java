@@ -50,4 +50,12 @@ final class ContainerOptionsTest {
                 ConfigException.class,
                 () -> ContainerOptions.parse(Map.of(), List.of("--api-bind=0.0.0.0:1")));
     }
+
+    @Test
+    void usersCertificateNamesKeepTheServersName() {
+        var options =
+                ContainerOptions.parse(
+                        Map.of("TRIREME_SERVER", "trireme:6443"), List.of("--tls-san=api"));
+        assertEquals("--tls-san=api,trireme,127.0.0.1", options.settings().getLast());
+    }
 }

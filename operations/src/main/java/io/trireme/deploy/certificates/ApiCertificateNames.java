@@ -33,7 +33,7 @@ public record ApiCertificateNames(ServerConfig config) {
         }
     }
 
-    void addMissing(Instant now) throws IOException {
+    public void addMissing(Instant now) throws IOException {
         List<String> missing = missing();
         if (!missing.isEmpty()) {
             renewal().renew(missing, now);

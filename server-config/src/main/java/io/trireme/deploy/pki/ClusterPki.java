@@ -8,6 +8,7 @@ import io.trireme.deploy.pki.CertificateAuthority.Subject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -186,9 +187,20 @@ public final class ClusterPki {
                         file.equals(key) ? missing(publicKeys, key) : missing(key, publicKeys));
             }
         }
-        var pair = CertificateAuthority.newRsaKeyPair();
-        PemFiles.write(publicKeys, PemFiles.publicKey(pair.getPublic()), false);
-        PemFiles.write(key, PemFiles.privateKey(pair.getPrivate()), true);
+        writeTokenKey(folder, CertificateAuthority.newRsaKeyPair());
+    }
+
+    /**
+     * Gives a new, throw-away cluster a P-256 key for its tokens, which is much quicker to create.
+     */
+    public static void createEcTokenKey(Path folder) throws IOException {
+        PrivateFolder.make(folder);
+        writeTokenKey(folder, CertificateAuthority.newKeyPair());
+    }
+
+    private static void writeTokenKey(Path folder, KeyPair pair) throws IOException {
+        PemFiles.write(tokenPublicKeys(folder), PemFiles.publicKey(pair.getPublic()), false);
+        PemFiles.write(tokenKey(folder), PemFiles.privateKey(pair.getPrivate()), true);
     }
 
     private static String missing(Path missing, Path there) {
