@@ -6,6 +6,7 @@ import io.trireme.serving.client.UrlAuthority;
 import tools.jackson.databind.JsonNode;
 
 import java.net.URI;
+import java.util.ArrayDeque;
 import java.util.Optional;
 
 /**
@@ -38,7 +39,7 @@ public record WebhookAddress(
                     Optional.of(named),
                     named.name() + "." + named.namespace() + ".svc",
                     port == 0 ? HTTPS_PORT : port,
-                    path.isEmpty() ? "/" : path,
+                    clean(path),
                     caBundle);
         }
         var url = URI.create(Fields.text(clientConfig, "url"));
@@ -47,8 +48,24 @@ public record WebhookAddress(
                 Optional.empty(),
                 authority.host(),
                 authority.port(),
-                url.getRawPath().isEmpty() ? "/" : url.getRawPath(),
+                clean(url.getRawPath()),
                 caBundle);
+    }
+
+    /**
+     * Go's {@code path.Clean}, which Kubernetes applies. envtest writes URLs such as {@code
+     * https://host//mutate}, which a Go server would redirect.
+     */
+    private static String clean(String path) {
+        var segments = new ArrayDeque<String>();
+        for (String segment : path.split("/", -1)) {
+            switch (segment) {
+                case "", "." -> {}
+                case ".." -> segments.pollLast();
+                default -> segments.add(segment);
+            }
+        }
+        return "/" + String.join("/", segments);
     }
 
     /** As it is shown in messages; the port is left out where the URL leaves it out. */

@@ -18,6 +18,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import tools.jackson.databind.node.JsonNodeFactory;
 
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -218,5 +222,15 @@ final class WebhookCallsTest {
                     late.getMessage().endsWith(": context deadline exceeded"), late.getMessage());
             assertTrue(Duration.ofNanos(System.nanoTime() - begin).toSeconds() < 15);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"//mutate, /mutate", "'', /", "/a/./b/../c/, /a/c", "/../a%20b, /a%20b"})
+    void pathIsCleanedAsInKubernetes(String written, String called) {
+        var config =
+                JsonNodeFactory.instance
+                        .objectNode()
+                        .put("url", "https://127.0.0.1:9443" + written);
+        assertEquals(called, WebhookAddress.of(config).path());
     }
 }
