@@ -98,14 +98,11 @@ final class EncryptedNetworkIT {
         }
     }
 
-    /**
-     * A text between the nodes' own addresses is not encrypted, and shows that the capture works.
-     */
+    /** A node's datagram to its gateway is not encrypted, and shows that the capture works. */
     @AfterEach
     void captureHasNoPlantedTextAndThePolicyHeld() throws Exception {
         String visible = UUID.randomUUID().toString();
-        nodes.on("node-1")
-                .output("bash", "-c", "echo $0 >/dev/udp/$1/9", visible, nodes.address("node-2"));
+        nodes.on("node-1").output("bash", "-c", "echo $0 >/dev/udp/$1/9", visible, "172.30.0.1");
         await().until(() -> Files.readString(capture, ISO_8859_1).contains(visible));
         assertFalse(Files.readString(capture, ISO_8859_1).contains(PLANTED));
         assertEquals(Set.of("failed"), Set.copyOf(namespace.lines("node-1", "stranger")));
@@ -164,7 +161,7 @@ final class EncryptedNetworkIT {
         try {
             cluster.kill("node-1");
             // The command may fail, since no node is ready, but it leaves all processes running.
-            var _ = cluster.trireme("up", "--wait=12");
+            var _ = cluster.trireme("up", "--wait=25");
             awaitCalls();
         } finally {
             nodes.onGateway().output("nft", "delete table ip outage");

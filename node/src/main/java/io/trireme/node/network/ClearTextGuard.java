@@ -7,6 +7,7 @@ import static java.util.stream.Collectors.toSet;
 
 import io.netty.util.NetUtil;
 import io.trireme.api.io.Durable;
+import io.trireme.node.linux.CommandException;
 import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.IpPrefix;
 import io.trireme.node.linux.KernelMonitor;
@@ -124,10 +125,17 @@ final class ClearTextGuard {
         return Files.exists(file);
     }
 
-    /** Loads the saved table, unless the kernel has one. */
-    void restore() throws IOException, InterruptedException {
-        if (isSaved() && !isLoaded()) {
-            nftables.apply(Files.readString(file));
+    /** Loads the saved table, unless the kernel has one. A failure must keep pods from starting. */
+    void restore() throws InterruptedException {
+        try {
+            if (isSaved() && !isLoaded()) {
+                nftables.apply(Files.readString(file));
+            }
+        } catch (IOException | CommandException e) {
+            throw new IllegalStateException(
+                    "cannot load %s, which keeps pods' traffic inside WireGuard; delete it if it is damaged: %s"
+                            .formatted(file, e.getMessage()),
+                    e);
         }
     }
 

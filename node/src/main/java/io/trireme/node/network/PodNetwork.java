@@ -13,7 +13,6 @@ import io.trireme.client.informer.Informer;
 import io.trireme.client.retry.Backoff;
 import io.trireme.client.retry.RestartingThread;
 import io.trireme.node.NodeContext;
-import io.trireme.node.linux.CommandException;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.IpPrefix;
@@ -113,13 +112,7 @@ public final class PodNetwork implements AutoCloseable {
             Duration repairInterval)
             throws InterruptedException {
         var network = new PodNetwork(config, context, commands, repairInterval);
-        try {
-            network.guard.restore();
-        } catch (IOException | CommandException e) {
-            log.atError()
-                    .setCause(e)
-                    .log("cannot load the saved WireGuard rules; waiting for the Nodes");
-        }
+        network.guard.restore();
         network.nodes.addHandler(network.wakeUpOnChangeOf(NodeNetwork::of));
         network.serviceCidrs.addHandler(network.wakeUpOnChangeOf(PodNetwork::ranges));
         network.thread.start();
@@ -261,6 +254,9 @@ public final class PodNetwork implements AutoCloseable {
         boolean encrypted = plan.wireGuard().isPresent();
         if (encrypted) {
             attempt(() -> guard.sync(plan.self(), plan.wireGuard().get(), changes::add), failures);
+            if (!guard.isSaved()) {
+                attempt(guard::save, failures);
+            }
             attempt(() -> wireGuard.sync(plan, links), failures);
         }
         attempt(() -> masquerading.sync(plan, changes::add), failures);
@@ -281,6 +277,7 @@ public final class PodNetwork implements AutoCloseable {
         }
         if (encrypted) {
             attempt(() -> wireGuard.syncPeers(plan.wireGuard().get()), failures);
+            // Once there is a copy, a full disk must not make the network unavailable.
             attempt(guard::save, failures);
         }
         if (encrypted && usable) {
