@@ -1,6 +1,7 @@
 package io.trireme.deploy.importing;
 
 import io.trireme.api.kinds.Fields;
+import io.trireme.api.names.PodNetworkMode;
 import io.trireme.apiserver.registry.cache.StorageKeys;
 import io.trireme.apiserver.registry.object.SharedLease;
 import io.trireme.apiserver.registry.object.Trees;
@@ -34,6 +35,9 @@ final class Conversion {
 
     /** These wait until all DaemonSets of k3s' ServiceLB are known. */
     private final List<Map.Entry<KeyValue, ImportedObject>> loadBalancers = new ArrayList<>();
+
+    /** These wait for the new cluster's settings. */
+    private final List<Map.Entry<KeyValue, ImportedObject>> nodes = new ArrayList<>();
 
     private final ImportCodec codec;
     private final Consumer<KeyValue> target;
@@ -103,9 +107,28 @@ final class Conversion {
                             .formatted(object.type()),
                     entry.key().toUtf8());
         }
-        Bytes key = StorageKeys.key(object.resource(), object.namespace(), object.name());
-        put(entry, key, codec.encrypt(key, Bytes.wrap(Trees.stored(object.tree()))), lease);
+        if (object.type().equals("nodes")) {
+            nodes.add(Map.entry(entry, object));
+        } else {
+            put(entry, object, lease);
+        }
         objects.merge(object.type(), 1L, Long::sum);
+    }
+
+    /**
+     * The Nodes already have pod ranges, so their agents would not wait for the controller to pass
+     * them the mode.
+     */
+    void storeNodes(PodNetworkMode network) {
+        for (var node : nodes) {
+            if (network == PodNetworkMode.WIREGUARD) {
+                node.getValue()
+                        .tree()
+                        .withObject("/metadata/annotations")
+                        .put(PodNetworkMode.ANNOTATION, network.text());
+            }
+            put(node.getKey(), node.getValue(), LeaseId.NONE);
+        }
     }
 
     /** Protobuf skips unknown fields unseen. No kubelet is newer than its API servers. */
@@ -122,6 +145,11 @@ final class Conversion {
     private static int minor(String release) {
         var found = RELEASE.matcher(release);
         return found.lookingAt() ? Integer.parseInt(found.group(1)) : 0;
+    }
+
+    private void put(KeyValue old, ImportedObject object, LeaseId lease) {
+        Bytes key = StorageKeys.key(object.resource(), object.namespace(), object.name());
+        put(old, key, codec.encrypt(key, Bytes.wrap(Trees.stored(object.tree()))), lease);
     }
 
     /** Keeps the revisions, so that each object keeps its resourceVersion. */

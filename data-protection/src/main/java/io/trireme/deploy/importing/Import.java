@@ -105,6 +105,11 @@ public final class Import implements AutoCloseable {
                 new SettingsPlan(conversion.facts, pki.k3s(), pki.apiServerNames(), transfer)
                         .plan();
         ServerConfig config = transfer.load();
+        try {
+            conversion.storeNodes(config.network().podNetwork());
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
         var files = ConfiguredFiles.read(config);
         if (!files.unreadable().isEmpty()) {
             throw new ConfigException(String.join("; ", files.unreadable().values()));

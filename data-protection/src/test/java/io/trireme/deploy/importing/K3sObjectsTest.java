@@ -1,10 +1,12 @@
 package io.trireme.deploy.importing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.codec.YamlTrees;
+import io.trireme.api.names.PodNetworkMode;
 import io.trireme.deploy.encryption.ImportCodec;
 import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.store.Bytes;
@@ -94,5 +96,15 @@ final class K3sObjectsTest {
 
         assertEquals(List.of(), stored);
         assertEquals(2, conversion.findings.skipped.groups().size());
+    }
+
+    @Test
+    void nodesRequireWireGuardFromTheStart() {
+        add("minions/a", "{apiVersion: v1, kind: Node, metadata: {name: a}}");
+
+        conversion.storeNodes(PodNetworkMode.WIREGUARD);
+
+        assertEquals(1, stored.size());
+        assertTrue(stored.getFirst().value().toUtf8().contains("pod-network\":\"wireguard\""));
     }
 }

@@ -186,7 +186,8 @@ public final class Machine implements AutoCloseable {
             AgentConfig config = agentParser.apply(agent.get().arguments(files));
             var node = new NodePreflight(checks);
             node.check(config, !Files.exists(files.agentEnv()));
-            server.ifPresent(own -> node.checkWireGuard(own.network().podNetwork()));
+            server.ifPresent(
+                    own -> node.checkWireGuard(own.network().podNetwork(), config.disabled()));
         }
         return checks;
     }

@@ -233,8 +233,14 @@ final class NodePreflight {
     }
 
     /** A worker learns the setting only after its join; its agent then reports what is missing. */
-    void checkWireGuard(PodNetworkMode network) {
-        if (network == PodNetworkMode.WIREGUARD) {
+    void checkWireGuard(PodNetworkMode network, Set<AgentConfig.Part> disabled) {
+        if (network != PodNetworkMode.WIREGUARD) {
+            return;
+        }
+        if (disabled.contains(AgentConfig.Part.NETWORK)) {
+            checks.fail(
+                    "pod-network is wireguard, but an agent with --disable=network encrypts nothing");
+        } else {
             checkProgram("wg", "--no-install-recommends wireguard-tools");
         }
     }

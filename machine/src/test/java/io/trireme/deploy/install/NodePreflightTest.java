@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.api.names.PodNetworkMode;
 import io.trireme.deploy.admin.RejectedException;
+import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.cri.ContainerdConfig;
 
 import org.junit.jupiter.api.Test;
@@ -17,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 
 final class NodePreflightTest {
     private final Preflight checks = new Preflight(_ -> {});
@@ -85,5 +88,12 @@ final class NodePreflightTest {
 
         assertEquals(1, warnings.size());
         assertTrue(warnings.getFirst().contains("(table ip filter)"), warnings::toString);
+    }
+
+    @Test
+    void wireGuardNeedsTheAgentsOwnNetwork() {
+        node.checkWireGuard(PodNetworkMode.WIREGUARD, Set.of(AgentConfig.Part.NETWORK));
+
+        assertFailsWith("--disable=network encrypts nothing");
     }
 }
