@@ -2,6 +2,7 @@ package io.trireme.deploy.importing;
 
 import io.trireme.api.names.IpAddress;
 import io.trireme.api.names.IpRange;
+import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.PrivateNetworks;
 
 import java.util.ArrayList;
@@ -25,6 +26,11 @@ record OldNetwork(ClusterFacts facts, boolean k3s, Findings findings) {
     }
 
     void plan(Map<String, String> server) {
+        if (hasPlugin() && !server.getOrDefault(POD_NETWORK, "routes").equals("routes")) {
+            throw new ConfigException(
+                    "pod-network=%s would have no effect, because the cluster keeps its own CNI plugin; leave it out, and configure that plugin"
+                            .formatted(server.get(POD_NETWORK)));
+        }
         if (k3s && !hasPlugin()) {
             planBackend(server);
         }

@@ -203,4 +203,16 @@ final class SettingsPlanTest {
                 "{metadata: {name: local}, provisioner: kubernetes.io/no-provisioner}");
         assertEquals(List.of("disk", "db", "gp2"), old.lost());
     }
+
+    @Test
+    void encryptionIsRefusedWhereAnotherPluginCarriesTheTraffic() {
+        old.k3sNode("one", "server --flannel-backend none");
+
+        var refused =
+                assertThrows(
+                        ConfigException.class,
+                        () -> old.plan(true, List.of(), Map.of("pod-network", "wireguard")));
+
+        assertTrue(refused.getMessage().contains("keeps its own CNI plugin"), refused::getMessage);
+    }
 }
