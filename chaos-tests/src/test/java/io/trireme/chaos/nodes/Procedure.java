@@ -98,7 +98,7 @@ final class Procedure {
                     joins.stream()
                                     .filter(
                                             line ->
-                                                    line.contains("--worker")
+                                                    line.contains("--agent-only")
                                                             == command.contains("--worker"))
                                     .filter(
                                             line ->

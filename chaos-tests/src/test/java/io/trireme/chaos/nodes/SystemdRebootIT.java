@@ -70,7 +70,7 @@ final class SystemdRebootIT {
                         .filter(
                                 line ->
                                         line.startsWith("trireme join ")
-                                                && line.contains("--worker"))
+                                                && line.contains("--agent-only"))
                         .findFirst()
                         .orElseThrow();
         succeed(WORKER, join + OPTIONS);
