@@ -27,8 +27,11 @@ runs() { grep -qsx "$1" /proc/[0-9]*/comm; }
 has_iscsid() { runs iscsid || systemctl is-active iscsid.socket; }
 lacks_multipathd() { ! runs multipathd; }
 
-# The agent creates the link if nothing has that name.
-kubelet_directory_is_ours() { [ ! -e /var/lib/kubelet ] || [ -d "/var/lib/kubelet/pods/$1" ]; }
+# The agent creates the link if nothing, or only an empty directory, has that name.
+kubelet_directory_is_ours() {
+  [ ! -e /var/lib/kubelet ] || [ -d "/var/lib/kubelet/pods/$1" ] ||
+    { [ ! -L /var/lib/kubelet ] && [ -z "$(ls -A /var/lib/kubelet)" ] && ! mountpoint -q /var/lib/kubelet; }
+}
 
 # A disk or partition that is Ceph's already, or has 5 GiB and no content. Attached network volumes do not count.
 has_ceph_disk() {
