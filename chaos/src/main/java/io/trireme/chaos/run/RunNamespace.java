@@ -36,9 +36,6 @@ final class RunNamespace {
                                 .withNewMetadata()
                                 .withName(name)
                                 .withLabels(Map.of("app.kubernetes.io/managed-by", "trireme-chaos"))
-                                // The application's pods run as root, which a restricted default
-                                // rejects.
-                                .addToLabels("pod-security.kubernetes.io/enforce", "baseline")
                                 .endMetadata()
                                 .build());
         return name;
