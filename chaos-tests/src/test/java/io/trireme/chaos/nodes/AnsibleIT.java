@@ -68,7 +68,7 @@ final class AnsibleIT {
 
     /** Returns user data that lets the controller log in. */
     private String startController() throws Exception {
-        boot(CONTROLLER, "#cloud-config\n{}\n");
+        boot(CONTROLLER, "#cloud-config\ndisable_root: false\n");
         String project = machines.file(CONTROLLER, "/root/ansible").toString();
         Programs.HOST.output("cp", "-r", cloud.packaged("share/ansible").toString(), project);
         Programs.HOST.output(
