@@ -84,6 +84,7 @@ final class AnsibleIT {
                 CONTROLLER,
                 "/root/ansible/group_vars/all.yaml",
                 """
+    ansible_user: root
     ansible_pipelining: true
     ansible_python_interpreter: /usr/bin/python3
     ansible_ssh_common_args: -o StrictHostKeyChecking=accept-new -o UserKnownHostsFile=/dev/null
