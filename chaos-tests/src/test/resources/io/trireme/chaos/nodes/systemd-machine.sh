@@ -43,6 +43,8 @@ power_off() {
     # A cgroup is busy until the kernel has ended its processes.
     while [ -d "$cgroup" ]; do find "$cgroup" -depth -type d -delete 2>/dev/null || sleep 0.1; done
   done
+  # Closing sockets can keep the network namespace alive, which would defend its addresses against the next boot.
+  nsenter --net --target="$lan" ip link delete "veth${machine:-}" 2>/dev/null || true
 }
 
 connect() {
