@@ -195,16 +195,18 @@ public record Unattended(Machine machine, MachineSpec spec, List<HostPort> serve
         Waiter waiter = machine.waiter();
         try (var admin =
                 new JoinClient(List.of(JoinClient.url(through)), secrets.adminTls(machine.now()))) {
-            JoinToken token = waiter.get("a token", () -> admin.createServerToken(TOKEN_LIFETIME));
+
             if (!machine.files().isInstalled()) {
                 waiter.until(
                         "the removal of this machine's former member",
                         () -> removeFormerMember(admin));
             }
-            new Join(machine, spec, through, token, true).run();
-            waiter.until(
-                    "a token's deletion",
-                    () -> ClusterTokens.revoke(admin.api(), token.bootstrap().id()));
+            JoinToken token = waiter.get("a token", () -> admin.createServerToken(TOKEN_LIFETIME));
+            try {
+                new Join(machine, spec, through, token, true).run();
+            } finally {
+                revoke(admin, token.bootstrap().id());
+            }
         }
     }
 
@@ -244,6 +246,15 @@ public record Unattended(Machine machine, MachineSpec spec, List<HostPort> serve
         }
         if (rejected.isPresent()) {
             throw new NotYetException(rejected.get());
+        }
+    }
+
+    private void revoke(JoinClient admin, String token) throws InterruptedException {
+        try {
+            boolean _ = ClusterTokens.revoke(admin.api(), token);
+        } catch (ApiClientException | ApiUnreachableException e) {
+            machine.report(
+                    "warning: the token " + token + " stays until it expires: " + e.getMessage());
         }
     }
 }
