@@ -49,6 +49,13 @@ final class PrepareCommandTest {
     }
 
     @Test
+    void mistypedAddressIsRejected() {
+        assertEquals(
+                78,
+                new CommandRun().run("prepare", directory + "/other", "--api-address=192.0.2.311"));
+    }
+
+    @Test
     void secondRunReplacesNothing() throws Exception {
         assertEquals(78, new CommandRun().run("prepare", directory.toString()));
         assertEquals(secrets, PreparedSecrets.read(file));

@@ -2,6 +2,7 @@ package io.trireme.deploy.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.api.names.IpAddress;
 import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.backup.NewFile;
@@ -81,6 +82,12 @@ public final class PrepareCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Optional<HostPort> api = apiAddress.map(JoinCommand::parseAddress);
+        if (api.map(HostPort::host)
+                .filter(host -> host.matches("[0-9.]+") && IpAddress.findStrict(host).isEmpty())
+                .isPresent()) {
+            throw new ConfigException(
+                    "--api-address " + apiAddress.orElseThrow() + " is not a valid IP address");
+        }
         List<Output> outputs =
                 Stream.of(Output.values())
                         .filter(one -> one != Output.RECOVERY || !existing)
