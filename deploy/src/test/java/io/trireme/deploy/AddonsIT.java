@@ -359,6 +359,7 @@ final class AddonsIT {
         assertContains(
                 "websecure.transport.respondingTimeouts.readTimeout=10m",
                 cluster.get(deployment) + "");
+        assertContains("strictPrefixMatching", cluster.get(deployment) + "");
         for (String kind : List.of("GatewayClass", "Gateway", "HTTPRoute", "GRPCRoute")) {
             defineGatewayKind(kind, "v1");
         }
