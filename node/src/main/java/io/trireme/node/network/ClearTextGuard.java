@@ -133,7 +133,7 @@ final class ClearTextGuard {
             }
         } catch (IOException | CommandException e) {
             throw new IllegalStateException(
-                    "cannot load %s, which keeps pods' traffic inside WireGuard; delete it if it is damaged: %s"
+                    "cannot load %s, which keeps pods' traffic inside WireGuard; if it is damaged, drain the node, and delete the file while a server is reachable: %s"
                             .formatted(file, e.getMessage()),
                     e);
         }
