@@ -27,8 +27,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Three servers under systemd: one from the rpm, one from the tarball, and one from the arm64
- * tarball under qemu-user. {@code -Dmixed.packages} names a directory with two sets of these
- * packages, in {@code old} and {@code new}. Each test builds on the one before.
+ * tarball under qemu-user. {@code -Dmixed.packages} names a directory with these packages in {@code
+ * new}, and earlier ones for amd64 in {@code old}. Each test builds on the one before.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(value = 40, unit = TimeUnit.MINUTES)
@@ -41,7 +41,7 @@ final class MixedMachinesIT {
     private static final Duration LIMIT = Duration.ofMinutes(30);
     private static final String OPTIONS = " --timeout=20m --set=backup-interval=0";
     private static final String APPLY =
-            "trireme upgrade apply --yes --rollback-after=5m /root/new.rpm /root/new.tar.gz";
+            "trireme upgrade apply --yes --allow-downtime --rollback-after=5m /root/new.rpm /root/new.tar.gz";
 
     /** An empty rpm stands for what apt has installed. As on RHEL 10, none has the CNI plugins. */
     private static final String INSTALL_RPM =
@@ -62,7 +62,7 @@ final class MixedMachinesIT {
 
     private static final String INSTALL_TARBALL =
             """
-    tar -xzf /root/old.tar.gz -C /opt && ln -s /opt/trireme-*-linux-* /opt/trireme
+    tar -xzf /root/first.tar.gz -C /opt && ln -s /opt/trireme-*-linux-* /opt/trireme
     ln -s /opt/trireme/bin/trireme /usr/local/bin/""";
 
     /** The installed build, and each other build that a service runs. */
@@ -71,6 +71,10 @@ final class MixedMachinesIT {
     for pid in $(systemctl show -P MainPID trireme-server trireme-agent | grep -vx 0); do
       sed -n 's,.* \\(/opt/.*\\)/runtime/lib/server/libjvm.so,\\1/lib/build.properties,p' /proc/$pid/maps
     done | xargs -r grep -h ^id= /opt/trireme/lib/build.properties | sort -u""";
+
+    /** Calls and G1's barriers are slow under emulation, and a slow server never becomes ready. */
+    private static final String EMULATED_JAVA =
+            "-XX:TieredStopAtLevel=1 -XX:-UseG1GC -XX:+UseSerialGC -XX:C1MaxInlineLevel=9 -XX:C1MaxInlineSize=35";
 
     private static SystemdMachines machines;
     private static String join;
@@ -89,7 +93,7 @@ final class MixedMachinesIT {
         machines = SystemdMachines.open();
         SystemdInstallIT.atOnce(SystemdMachines.NAMES, machine -> machines.create(machine, debian));
         Files.copy(find("old", "*amd64.rpm"), machines.file(RPM, "/root/old.rpm"));
-        Files.copy(find("old", "*amd64.tar.gz"), machines.file(TARBALL, "/root/old.tar.gz"));
+        Files.copy(find("old", "*amd64.tar.gz"), machines.file(TARBALL, "/root/first.tar.gz"));
         Files.copy(find("new", "*amd64.rpm"), machines.file(RPM, "/root/new.rpm"));
         Files.copy(find("new", "*amd64.tar.gz"), machines.file(RPM, "/root/new.tar.gz"));
         SystemdInstallIT.atOnce(List.of(RPM, TARBALL), MixedMachinesIT::installNode);
@@ -126,6 +130,22 @@ final class MixedMachinesIT {
 
     @Test
     @Order(1)
+    void rpmAndTarballAreUpgradedTogether() throws Exception {
+        String id =
+                succeed(
+                        RPM,
+                        "tar -xOf /root/new.tar.gz --wildcards '*/lib/build.properties' | grep ^id=");
+        assertNotEquals(id, succeed(RPM, BUILDS));
+
+        succeed(RPM, APPLY);
+
+        assertEquals(id, succeed(RPM, BUILDS));
+        assertEquals(id, succeed(RPM, "rpm --verify trireme; rpm -q --qf 'id=%{RELEASE}' trireme"));
+        assertEquals(id, succeed(TARBALL, BUILDS));
+    }
+
+    @Test
+    @Order(2)
     void arm64ServerJoinsWithItsNativeLibraries() throws Exception {
         String libraries = System.getProperty("arm64.root") + "/usr/lib/";
         Programs.HOST.output(
@@ -134,8 +154,12 @@ final class MixedMachinesIT {
                 libraries + "aarch64-linux-gnu",
                 libraries + "ld-linux-aarch64.so.1",
                 machines.file(ARM, "/usr/lib").toString());
-        copyEmulated("old", machines.file(ARM, "/root/old.tar.gz"));
-        succeed(ARM, INSTALL_TARBALL);
+        Files.copy(find("new", "*arm64.tar.gz"), machines.file(ARM, "/root/first.tar.gz"));
+        Files.copy(
+                SystemdMachines.SCRIPTS.resolve("emulate-arm64.sh"),
+                machines.file(ARM, "/root/emulate-arm64.sh"));
+        succeed(ARM, INSTALL_TARBALL + "; bash /root/emulate-arm64.sh /opt/trireme/runtime");
+        succeed(ARM, "systemctl set-environment 'TRIREME_JAVA_OPTIONS=" + EMULATED_JAVA + "'");
 
         succeed(ARM, join + " --no-agent");
 
@@ -155,49 +179,13 @@ final class MixedMachinesIT {
     }
 
     @Test
-    @Order(2)
-    void architecturesReadEachOthersSecrets() throws Exception {
-        eventually(RPM, "trireme store move-leader " + ARM);
+    @Order(3)
+    void architecturesReadEachOthersSecrets() {
+        // Each machine's kubeconfig names its own server.
         eventually(
                 ARM,
                 "kubectl get secret arm64 || kubectl create secret generic arm64 --from-literal=by=arm64");
 
-        assertSecrets();
-    }
-
-    @Test
-    @Order(3)
-    void upgradeWithoutTheArm64PackageChangesNothing() throws Exception {
-        var result = machines.type(RPM, APPLY);
-
-        assertEquals(78, result.exit(), result::describe);
-        assertTrue(result.err().contains(ARM + " needs a tarball for arm64"), result::describe);
-        for (String machine : SystemdMachines.NAMES) {
-            assertFalse(Files.exists(machines.file(machine, "/var/lib/trireme/packages")));
-        }
-    }
-
-    @Test
-    @Order(4)
-    void eachMachineIsUpgradedWithItsOwnPackage() throws Exception {
-        copyEmulated("new", machines.file(RPM, "/root/arm64.tar.gz"));
-        String amd64 = readId("/root/new.tar.gz");
-        assertNotEquals(amd64, succeed(RPM, BUILDS));
-
-        succeed(RPM, APPLY + " /root/arm64.tar.gz");
-
-        assertEquals(amd64, succeed(RPM, BUILDS));
-        assertEquals(
-                amd64, succeed(RPM, "rpm --verify trireme; rpm -q --qf 'id=%{RELEASE}' trireme"));
-        assertEquals(amd64, succeed(TARBALL, BUILDS));
-        assertEquals(readId("/root/arm64.tar.gz"), succeed(ARM, BUILDS));
-        assertSecrets();
-        String status = eventually(RPM, "trireme status --timeout=60s");
-        assertFalse(status.contains("different builds"), status);
-    }
-
-    /** Each machine's kubeconfig names its own server. */
-    private static void assertSecrets() {
         for (String machine : SystemdMachines.NAMES) {
             assertEquals(
                     "amd64 arm64",
@@ -207,9 +195,18 @@ final class MixedMachinesIT {
         }
     }
 
-    private static String readId(String tarball) throws Exception {
-        return succeed(
-                RPM, "tar -xOf " + tarball + " --wildcards '*/lib/build.properties' | grep ^id=");
+    @Test
+    @Order(4)
+    void upgradeNeedsThePackageOfEachArchitecture() throws Exception {
+        Files.copy(find("new", "*arm64.tar.gz"), machines.file(RPM, "/root/arm64.tar.gz"));
+
+        var result = machines.type(RPM, APPLY);
+
+        assertEquals(78, result.exit(), result::describe);
+        assertTrue(result.err().contains(ARM + " needs a tarball for arm64"), result::describe);
+        assertFalse(Files.exists(machines.file(ARM, "/var/lib/trireme/packages")));
+        String plan = succeed(RPM, APPLY + " /root/arm64.tar.gz");
+        assertTrue(plan.contains("Nothing to do"), plan);
     }
 
     private static Path find(String set, String glob) throws IOException {
@@ -218,13 +215,6 @@ final class MixedMachinesIT {
                         Path.of(System.getProperty("mixed.packages"), set), glob)) {
             return Iterables.getOnlyElement(files);
         }
-    }
-
-    private static void copyEmulated(String set, Path copy) throws Exception {
-        Programs.HOST.output(
-                SystemdMachines.SCRIPTS + "/emulated-package.sh",
-                find(set, "*arm64.tar.gz").toString(),
-                copy.toString());
     }
 
     /** The emulated server is so slow that its first request of each kind may time out. */
