@@ -11,9 +11,12 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,19 +32,14 @@ record EmptyServers(PreparedSecrets secrets, List<HostPort> servers, int port) {
     private static final Logger log = LoggerFactory.getLogger(EmptyServers.class);
     private static final int MESSAGE_BYTES = 32;
     private static final int TIMEOUT_MILLIS = 3000;
+    private static final int ACCEPT_MILLIS = 500;
+
+    /** The first byte of a TLS connection. */
+    private static final int TLS_HANDSHAKE = 22;
 
     /** Gives this machine's proof to every caller, until the result is closed. */
     Closeable announce(String address) throws IOException {
-        var listener = new ServerSocket();
-        try {
-            listener.bind(new HostPort(address, port).socketAddress());
-        } catch (IOException e) {
-            listener.close();
-            throw new IOException(
-                    "cannot listen on %s: %s; `ss -ltnp` shows the process to stop"
-                            .formatted(new HostPort(address, port), e.getMessage()),
-                    e);
-        }
+        ServerSocket listener = listen(address);
         Thread thread =
                 Thread.ofVirtual().name("empty-server").start(() -> respond(listener, address));
         return () -> {
@@ -53,6 +51,39 @@ record EmptyServers(PreparedSecrets secrets, List<HostPort> servers, int port) {
                 Thread.currentThread().interrupt();
             }
         };
+    }
+
+    /** Returns the address of a server that still calls a member at this machine's address. */
+    Optional<String> findCallingMember(String address, Duration time) throws IOException {
+        long end = System.nanoTime() + time.toNanos();
+        try (ServerSocket listener = listen(address)) {
+            listener.setSoTimeout(ACCEPT_MILLIS);
+            while (System.nanoTime() - end < 0) {
+                try (Socket caller = listener.accept()) {
+                    caller.setSoTimeout(TIMEOUT_MILLIS);
+                    if (caller.getInputStream().read() == TLS_HANDSHAKE) {
+                        return Optional.of(caller.getInetAddress().getHostAddress());
+                    }
+                } catch (SocketTimeoutException | SocketException e) {
+                    log.atDebug().setCause(e).log("no member has called yet");
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private ServerSocket listen(String address) throws IOException {
+        var listener = new ServerSocket();
+        try {
+            listener.bind(new HostPort(address, port).socketAddress());
+        } catch (IOException e) {
+            listener.close();
+            throw new IOException(
+                    "cannot listen on %s: %s; `ss -ltnp` shows the process to stop"
+                            .formatted(new HostPort(address, port), e.getMessage()),
+                    e);
+        }
+        return listener;
     }
 
     private void respond(ServerSocket listener, String address) {

@@ -37,6 +37,9 @@ public record Unattended(Machine machine, MachineSpec spec, List<HostPort> serve
 
     private static final Duration TOKEN_LIFETIME = Duration.ofMinutes(20);
 
+    /** Several times the interval at which members call a peer that is down. */
+    private static final Duration CALLER_WAIT = Duration.ofSeconds(10);
+
     /** Checks the options, and describes what {@link #init} or {@link #join} would do. */
     public String plan(PreparedSecrets secrets, boolean init)
             throws IOException, InterruptedException {
@@ -73,7 +76,10 @@ public record Unattended(Machine machine, MachineSpec spec, List<HostPort> serve
         } else if (mayFound(secrets) && (isFounder() || !machine.files().isInstalled())) {
             List<HostPort> others = servers.subList(1, servers.size());
             existing =
-                    search(others, secrets.caHash()).awaitServerOrAllEmpty(emptyServers(secrets));
+                    others.isEmpty()
+                            ? findUnlistedServer(secrets)
+                            : search(others, secrets.caHash())
+                                    .awaitServerOrAllEmpty(emptyServers(secrets));
         } else {
             existing = Optional.of(awaitServer(secrets));
         }
@@ -175,6 +181,18 @@ public record Unattended(Machine machine, MachineSpec spec, List<HostPort> serve
         try (var _ = emptyServers(secrets).announce(spec.address())) {
             return search.awaitServer();
         }
+    }
+
+    /** A cluster that has grown from one server is missing from that server's list. */
+    private Optional<HostPort> findUnlistedServer(PreparedSecrets secrets)
+            throws IOException, InterruptedException {
+        Optional<String> caller =
+                emptyServers(secrets).findCallingMember(spec.address(), CALLER_WAIT);
+        if (caller.isEmpty()) {
+            return Optional.empty();
+        }
+        var server = new HostPort(caller.get(), servers.getFirst().port());
+        return Optional.of(search(List.of(server), secrets.caHash()).awaitServer());
     }
 
     private ClusterSearch search(List<HostPort> among, CaHash ca) {

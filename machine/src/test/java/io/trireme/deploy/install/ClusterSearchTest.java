@@ -8,17 +8,24 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.install.ClusterSearch.State;
 
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executors;
+
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 
 /** The first of three servers decides. The other two are addresses on the loopback interface. */
 final class ClusterSearchTest {
@@ -85,6 +92,33 @@ final class ClusterSearchTest {
                 assertWaits(SILENT, "has another secrets file, or other --server-addresses");
             }
         }
+    }
+
+    @Test
+    void onlyServerHearsAnUnlistedMemberButNoPortCheck() throws Exception {
+        assertEquals(Optional.empty(), empty.findCallingMember("127.0.0.1", Duration.ofMillis(1)));
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var heard =
+                    threads.submit(
+                            () -> empty.findCallingMember("127.0.0.1", Duration.ofMinutes(1)));
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .ignoreExceptions()
+                    .untilAsserted(() -> callFrom(SECOND).close());
+            try (var tls =
+                    (SSLSocket)
+                            SSLContext.getDefault()
+                                    .getSocketFactory()
+                                    .createSocket(
+                                            callFrom(THIRD), "127.0.0.1", empty.port(), true)) {
+                assertThrows(IOException.class, tls::startHandshake);
+            }
+            assertEquals(Optional.of(THIRD.host()), heard.get());
+        }
+    }
+
+    private Socket callFrom(HostPort source) throws IOException {
+        return new Socket("127.0.0.1", empty.port(), InetAddress.ofLiteral(source.host()), 0);
     }
 
     private Optional<HostPort> decide(State third) throws IOException, InterruptedException {
