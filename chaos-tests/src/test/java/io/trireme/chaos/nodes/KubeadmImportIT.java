@@ -199,7 +199,7 @@ final class KubeadmImportIT {
         try (var _ = probe(NODES.stream().filter(other -> !other.equals(node)).toList())) {
             procedure(
                             "Replace a kubelet with the agent",
-                            Map.of("NODE", node, "OPTIONS", agentOptions))
+                            Map.of("NODE", node, "--agent-arg=…", agentOptions))
                     .on("a server", FIRST)
                     .on("the node", node)
                     .on("a server", FIRST)
