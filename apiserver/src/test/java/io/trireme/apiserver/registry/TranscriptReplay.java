@@ -23,12 +23,11 @@ public final class TranscriptReplay implements AutoCloseable {
             Pattern.compile("(\"resourceVersion\": ?\")\\d+\"");
 
     /** For an answer that is known to come, so that a busy machine loses none. */
-    private static final Duration KNOWN_EVENTS_MAX = Duration.ofSeconds(20);
+    private static final Duration EXPECTED_MAX = Duration.ofSeconds(20);
 
-    private static final Duration EVENTS_MAX = Duration.ofSeconds(2);
+    private static final Duration DIFFERENT_MAX = Duration.ofSeconds(2);
     private static final Duration WATCH_END_MAX = Duration.ofSeconds(6);
     private static final Duration ASK_PAUSE = Duration.ofMillis(50);
-    private static final Duration REMOVAL_MAX = Duration.ofSeconds(2);
 
     private final KnownDifferences differences;
     private final Duration patience;
@@ -138,22 +137,24 @@ public final class TranscriptReplay implements AutoCloseable {
         var answer = registry.call(exchange.method(), target, headers, sent);
         tokens.note(answer);
         if (exchange.status() == 404 && exchange.method().equals("GET")) {
-            answer = onceGone(answer, target, headers);
+            answer = onceGone(answer, target, headers, waitLimit(exchange));
         }
-        var limit = patience(exchange);
+        var limit = alwaysDiffers(exchange) ? Duration.ZERO : patience;
         return !exchange.method().equals("GET") || limit.isZero()
                 ? answers.compare(exchange, answer)
                 : onceEqual(exchange, target, headers, limit);
     }
 
-    /** A result that is known to differ is not waited for. */
-    private Duration patience(Transcript.Exchange exchange) {
-        boolean differs =
-                differences
-                        .of(exchange.title())
-                        .filter(known -> known.kind() != KnownDifferences.Kind.SOMETIMES)
-                        .isPresent();
-        return differs ? Duration.ZERO : patience;
+    /** Such a result is not worth a long wait. One that differs only sometimes is. */
+    private boolean alwaysDiffers(Transcript.Exchange exchange) {
+        return differences
+                .of(exchange.title())
+                .filter(known -> known.kind() != KnownDifferences.Kind.SOMETIMES)
+                .isPresent();
+    }
+
+    private Duration waitLimit(Transcript.Exchange exchange) {
+        return alwaysDiffers(exchange) ? DIFFERENT_MAX : EXPECTED_MAX;
     }
 
     /** Who recorded asked when the controllers had done their work. */
@@ -188,10 +189,10 @@ public final class TranscriptReplay implements AutoCloseable {
 
     /** Who recorded waited for what a server removes in its own time. */
     private TestRegistry.Answer onceGone(
-            TestRegistry.Answer first, String target, HttpHeaders headers)
+            TestRegistry.Answer first, String target, HttpHeaders headers, Duration limit)
             throws InterruptedException {
         var answer = first;
-        long end = System.nanoTime() + REMOVAL_MAX.toNanos();
+        long end = System.nanoTime() + limit.toNanos();
         while (answer.status() == 200 && System.nanoTime() < end) {
             registry.catchUp();
             answer = registry.call("GET", target, headers, "");
@@ -207,8 +208,7 @@ public final class TranscriptReplay implements AutoCloseable {
             for (var inner : exchange.during()) {
                 during = during.and(run(inner));
             }
-            boolean known = differences.of(exchange.title()).isEmpty();
-            await(watch, expected.size(), known ? KNOWN_EVENTS_MAX : EVENTS_MAX);
+            await(watch, expected.size(), waitLimit(exchange));
             if (exchange.endedByServer()) {
                 watch.join(WATCH_END_MAX);
             }
