@@ -1,5 +1,7 @@
 package io.trireme.deploy.embedded;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.common.base.Throwables;
 
 import io.trireme.apiserver.http.ServerStartException;
@@ -8,6 +10,7 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigText;
 import io.trireme.deploy.join.KubeconfigText;
 import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.deploy.pki.UserCertificate;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.DiskFullException;
 
@@ -17,6 +20,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -66,6 +72,8 @@ final class ContainerMain {
         ContainerKubeconfig.requireWritable(
                 Path.of(System.getProperty("java.io.tmpdir")), "the cluster's data");
         var kubeconfig = ContainerKubeconfig.prepare(options.kubeconfig());
+        // The fabric8 client reads only RSA keys from a kubeconfig.
+        var key = UserCertificate.generateKeyInBackground();
 
         try (var controlPlane =
                         EmbeddedControlPlane.open(
@@ -74,14 +82,7 @@ final class ContainerMain {
                                 Optional.of(options.bind()));
                 kubeconfig) {
             controlPlane.addHollowNodes(options.nodes());
-            String text =
-                    new KubeconfigText(
-                                    "https://" + options.server(),
-                                    Files.readAllBytes(controlPlane.ca()))
-                            .withCertificate(
-                                    "admin",
-                                    Files.readAllBytes(controlPlane.certificate()),
-                                    Files.readAllBytes(controlPlane.key()));
+            String text = kubeconfigText(controlPlane, "https://" + options.server(), key.join());
             var stop = catchSignal(exitCode);
             kubeconfig.publish(
                     text,
@@ -115,13 +116,27 @@ final class ContainerMain {
         return signal;
     }
 
-    /** Leaves out an RSA key for tokens and the etcd API, which slow the start. */
+    /** Leaves out RSA keys and the etcd API, which slow the start. */
     static LocalCluster writeCluster(Path folder) throws IOException {
-        ClusterPki.createEcTokenKey(folder.resolve("pki"));
+        ClusterPki.createWithoutRsa(folder.resolve("pki"), Instant.now());
         var cluster = LocalCluster.forThisProcess(folder, 1);
         Path file = cluster.configurationFile(cluster.layout().servers().getFirst().name());
         Files.writeString(
                 file, ConfigText.read(file).remove("etcd-bind").remove("etcd-members").text());
         return cluster;
+    }
+
+    static String kubeconfigText(EmbeddedControlPlane controlPlane, String server, KeyPair key)
+            throws IOException {
+        var admin =
+                UserCertificate.issue(
+                        controlPlane.ca().getParent(),
+                        ClusterPki.adminSubject(),
+                        key,
+                        Instant.now(),
+                        Duration.ofDays(365));
+        return new KubeconfigText(server, Files.readAllBytes(controlPlane.ca()))
+                .withCertificate(
+                        "admin", admin.certificate().getBytes(UTF_8), admin.key().getBytes(UTF_8));
     }
 }

@@ -1,5 +1,6 @@
 package io.trireme.deploy.embedded;
 
+import io.trireme.deploy.pki.UserCertificate;
 import io.trireme.deploy.training.TrainingLoad;
 
 import java.io.IOException;
@@ -18,6 +19,11 @@ final class ContainerTraining {
                 EmbeddedControlPlane.open(
                         ContainerMain::writeCluster, List.of(), Optional.empty())) {
             controlPlane.addHollowNodes(1);
+            var _ =
+                    ContainerMain.kubeconfigText(
+                            controlPlane,
+                            controlPlane.address().toString(),
+                            UserCertificate.generateKeyInBackground().join());
             TrainingLoad.run(controlPlane.transport(), Duration.ZERO);
         }
         System.exit(0);

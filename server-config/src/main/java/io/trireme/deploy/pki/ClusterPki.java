@@ -191,11 +191,18 @@ public final class ClusterPki {
     }
 
     /**
-     * Gives a new, throw-away cluster a P-256 key for its tokens, which is much quicker to create.
+     * Gives a new, throw-away cluster P-256 keys for its tokens and its administrator, which are
+     * much quicker to create than RSA keys.
      */
-    public static void createEcTokenKey(Path folder) throws IOException {
+    public static void createWithoutRsa(Path folder, Instant now) throws IOException {
         PrivateFolder.make(folder);
         writeTokenKey(folder, CertificateAuthority.newKeyPair());
+        var _ = openOrCreate(folder, now).ca.issue(folder, "admin", adminSubject(), now);
+    }
+
+    /** The administrator's name and group. */
+    public static Subject adminSubject() {
+        return Subject.client("kubernetes-admin", OPERATORS);
     }
 
     private static void writeTokenKey(Path folder, KeyPair pair) throws IOException {
@@ -240,8 +247,7 @@ public final class ClusterPki {
      * the fabric8 client takes every key of a kubeconfig for RSA.
      */
     public ClientFiles issueAdmin() throws IOException {
-        report.add(
-                ca.issueRsa(folder, "admin", Subject.client("kubernetes-admin", OPERATORS), now));
+        report.add(ca.issueRsa(folder, "admin", adminSubject(), now));
         return admin(folder);
     }
 

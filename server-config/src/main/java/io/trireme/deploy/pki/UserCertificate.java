@@ -16,6 +16,7 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.Date;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** A user's client certificate and key as PEM text. Neither is stored in pki-dir. */
 public record UserCertificate(String certificate, String key) {
@@ -37,11 +39,26 @@ public record UserCertificate(String certificate, String key) {
     public static UserCertificate issue(
             Path pkiDir, CertificateAuthority.Subject user, Instant now, Duration lifetime)
             throws IOException {
+        return issue(pkiDir, user, CertificateAuthority.newRsaKeyPair(), now, lifetime);
+    }
+
+    /** Starts to generate an RSA key, which takes a cold JVM a second or more. */
+    public static CompletableFuture<KeyPair> generateKeyInBackground() {
+        return CompletableFuture.supplyAsync(CertificateAuthority::newRsaKeyPair);
+    }
+
+    /** Issues one for an existing key. */
+    public static UserCertificate issue(
+            Path pkiDir,
+            CertificateAuthority.Subject user,
+            KeyPair pair,
+            Instant now,
+            Duration lifetime)
+            throws IOException {
         // As ASN.1 strings: Bouncy Castle would interpret a leading # or backslash.
         var subject = new X500NameBuilder();
         user.organizations().forEach(group -> subject.addRDN(BCStyle.O, new DERUTF8String(group)));
         subject.addRDN(BCStyle.CN, new DERUTF8String(user.commonName()));
-        var pair = CertificateAuthority.newRsaKeyPair();
         return new UserCertificate(
                 sign(pkiDir, subject.build(), pair.getPublic(), now, now.plus(lifetime)),
                 PemFiles.privateKey(pair.getPrivate()));
