@@ -196,25 +196,29 @@ class StoppedLeaderIT {
         assertEquals(term, leader.ask("term"));
     }
 
-    /** {@code -Dkills=50} for a better number. */
+    /** {@code benchmarks/run outage} measures how long writes pause. */
     @Test
-    void afterAKillOfTheLeaderWritesGoOnSoonAndNothingAcknowledgedIsLost() throws Exception {
-        List<Long> outages = new ArrayList<>();
-        for (int kill = 0; kill < Integer.getInteger("kills", 3); kill++) {
+    void afterAKillOfTheLeaderWritesGoOnAndNothingAcknowledgedIsLost() throws Exception {
+
+        for (int kill = 0; kill < 3; kill++) {
             String leader = awaitLeader(members.keySet().stream().toList());
             String value = "acknowledged" + kill;
             assertTrue(isOk(members.get(leader).ask("put " + value)));
             members.get(leader).signal("KILL");
-            long start = System.nanoTime();
+
             List<String> others =
                     members.keySet().stream().filter(id -> !id.equals(leader)).toList();
             // One that was on its way to the dead leader may end without an answer.
             Member writer = members.get(others.get(kill % 2));
+            assertEquals(
+                    "ok " + value,
+                    await().atMost(Duration.ofSeconds(60))
+                            .until(() -> writer.ask("get"), StoppedLeaderIT::isOk));
             String after = "put after" + kill;
             await().pollInterval(Duration.ofMillis(10))
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> writer.ask(after), StoppedLeaderIT::isOk);
-            outages.add((System.nanoTime() - start) / 1_000_000);
+
             assertEquals("ok after" + kill, members.get(others.getFirst()).ask("get"));
             assertNotEquals(leader, awaitLeader(others));
             assertTrue(members.get(leader).process().waitFor(10, TimeUnit.SECONDS));
@@ -225,10 +229,6 @@ class StoppedLeaderIT {
             String expected = "ok after" + kill;
             await().atMost(Duration.ofSeconds(60)).until(() -> again.ask("get"), expected::equals);
         }
-        outages.sort(null);
-        System.out.println("outages after kill -9 of the leader, ms: " + outages);
-        // On a machine that is busy with other tests an outage may be longer than the target.
-        assertTrue(outages.get(outages.size() / 2) < 5_000, "outages in ms: " + outages);
     }
 
     private static boolean isOk(String answer) {
