@@ -50,8 +50,10 @@ class ArchitectureTest {
                             "io.trireme.api.io");
 
     @ArchTest
-    static final ArchRule nothingHasThreads =
+    static final ArchRule onlyLongWorkHasThreads =
             noClasses()
+                    .that()
+                    .haveNameNotMatching(".*\\.LongWork.*")
                     .should()
                     .dependOnClassesThat()
                     .areAssignableTo(Thread.class)

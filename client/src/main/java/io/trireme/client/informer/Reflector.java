@@ -6,6 +6,7 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.trireme.api.io.LongWork;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ListOptions;
 import io.trireme.client.ObjectKey;
@@ -123,7 +124,7 @@ final class Reflector<T extends HasMetadata> {
                     initialEventsSupported = false;
                 }
             }
-            listFullState();
+            LongWork.run(this::listFullState);
             turn.finish();
         }
     }
@@ -155,25 +156,15 @@ final class Reflector<T extends HasMetadata> {
                             .name("initial-events-" + name)
                             .start(() -> guard.run(watch::close));
             var objects = new LinkedHashMap<ObjectKey, T>();
-            for (var event = watch.next(); event.isPresent(); event = watch.next()) {
-                T object = event.get().object();
-                switch (event.get().kind()) {
-                    case ADDED, MODIFIED -> {
-                        keep(objects, object);
-                        guard.received(objects.size());
-                    }
-                    case DELETED -> objects.remove(ObjectKey.of(object));
-                    case BOOKMARK -> {
-                        if (endsInitialEvents(object)) {
-                            guard.finish();
-                            guarding.join();
-                            replace(objects, object.getMetadata().getResourceVersion());
-                            turn.finish();
-                            followOpen(watch);
-                            return;
-                        }
-                    }
-                }
+            Optional<String> version =
+                    LongWork.call(() -> readInitialEvents(watch, guard, objects));
+            if (version.isPresent()) {
+                guard.finish();
+                guarding.join();
+                replace(objects, version.get());
+                turn.finish();
+                followOpen(watch);
+                return;
             }
         } finally {
             guard.finish();
@@ -191,6 +182,30 @@ final class Reflector<T extends HasMetadata> {
             // A server that stops ends its watches; the next one may end its initial events.
             backoff.rest();
         }
+    }
+
+    /**
+     * Returns the resourceVersion of the objects, unless the watch ended before they were complete.
+     */
+    private Optional<String> readInitialEvents(
+            ObjectWatch<T> watch, InitialEventsGuard guard, Map<ObjectKey, T> objects)
+            throws InterruptedException {
+        for (var event = watch.next(); event.isPresent(); event = watch.next()) {
+            T object = event.get().object();
+            switch (event.get().kind()) {
+                case ADDED, MODIFIED -> {
+                    keep(objects, object);
+                    guard.received(objects.size());
+                }
+                case DELETED -> objects.remove(ObjectKey.of(object));
+                case BOOKMARK -> {
+                    if (endsInitialEvents(object)) {
+                        return Optional.of(object.getMetadata().getResourceVersion());
+                    }
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private static boolean endsInitialEvents(HasMetadata bookmark) {
@@ -264,8 +279,8 @@ final class Reflector<T extends HasMetadata> {
     private void keep(Map<ObjectKey, T> objects, T object) {
         intake.take(object);
         objects.put(ObjectKey.of(object), object);
-        // A fast server never blocks this virtual thread, which would hold its carrier throughout.
-        if (objects.size() % OBJECTS_PER_YIELD == 0) {
+        // If LongWork had no thread, a fast server would let this one hold its carrier throughout.
+        if (objects.size() % OBJECTS_PER_YIELD == 0 && Thread.currentThread().isVirtual()) {
             Thread.yield();
         }
     }

@@ -1,5 +1,6 @@
 package io.trireme.apiserver.registry.read;
 
+import io.trireme.api.io.LongWork;
 import io.trireme.apiserver.registry.object.ObjectView;
 import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.StoredObject;
@@ -15,12 +16,15 @@ import java.util.concurrent.TimeUnit;
 final class ServedObjects {
     /**
      * Virtual threads are not preempted, and a pass that sends little (metadata, the sizes of a
-     * protobuf list) never blocks. It yields this often.
+     * protobuf list) never blocks. It yields this often if {@link LongWork} has no thread for it.
      */
     private static final long YIELD_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     /** The clock is read after so many bytes of objects. */
     private static final int CLOCK_BYTES = 64 << 10;
+
+    /** The first encoding of this many bytes takes milliseconds. */
+    private static final int LARGE_BYTES = 256 << 10;
 
     private final Resource resource;
     private final List<StoredObject> stored;
@@ -47,6 +51,23 @@ final class ServedObjects {
     }
 
     void forEach(Visitor visitor) throws IOException, InterruptedException {
+        // A webhook's socket reacts to an interrupt only on a virtual thread.
+        if (!resource.view().remote() && isLarge()) {
+            LongWork.run(() -> visitAll(visitor));
+        } else {
+            visitAll(visitor);
+        }
+    }
+
+    private boolean isLarge() {
+        long bytes = 0;
+        for (int i = 0; i < stored.size() && bytes < LARGE_BYTES; i++) {
+            bytes += stored.get(i).body().sizeBytes();
+        }
+        return bytes >= LARGE_BYTES;
+    }
+
+    private void visitAll(Visitor visitor) throws IOException, InterruptedException {
         int visited = 0;
         int bytes = 0;
         long yielded = System.nanoTime();
@@ -65,7 +86,7 @@ final class ServedObjects {
     /** Returns the time of the last yield. */
     @SuppressWarnings("ThreadPriorityCheck") // yields a virtual thread's carrier
     private static long yieldIfDue(long lastNanos) {
-        if (System.nanoTime() - lastNanos < YIELD_NANOS) {
+        if (!Thread.currentThread().isVirtual() || System.nanoTime() - lastNanos < YIELD_NANOS) {
             return lastNanos;
         }
         Thread.yield();
