@@ -34,11 +34,11 @@ jobs:
       fail-fast: false
       matrix:
         # `scenarios` needs the recordings, `apply` a kube-apiserver, and `add-ons` Traefik.
-        step: [simulation, fuzz, chaos, overload, restarts, image, package, systemd, ceph, upgrade, power-cuts, random-faults]
+        step: [simulation, fuzz, chaos, overload, restarts, image, package, systemd, ceph, upgrade, power-cuts, random-faults, against]
     steps:
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # `upgrade` builds the releases
+          fetch-depth: 0 # `upgrade` and `against` build the releases
       - run: sudo .ci/nightly ${{ matrix.step }}
       - uses: actions/upload-artifact@v4
         if: always()

@@ -30,6 +30,8 @@ final class NightlyScriptTest {
                 case $* in package*) touch "$*" ;; *-Pchaos*) exit 1 ;; esac
                 """);
         assertTrue(trireme.toFile().setExecutable(true));
+        Files.createSymbolicLink(
+                Files.createDirectory(clone.resolve("benchmarks")).resolve("run"), trireme);
     }
 
     private record Ended(int code, String output) {}
@@ -70,7 +72,8 @@ final class NightlyScriptTest {
                         "upgrade passed",
                         "power-cuts passed",
                         "random-faults passed",
-                        "life FAILED"),
+                        "life FAILED",
+                        "against passed"),
                 summary.stream()
                         .skip(1)
                         .map(line -> line.replaceFirst("^(\\S+) +(\\S+) .*", "$1 $2"))

@@ -3,8 +3,10 @@ package io.trireme.benchmarks.api;
 import io.netty.handler.codec.http.HttpMethod;
 import io.trireme.benchmarks.load.ClosedLoop;
 
+import java.util.Base64;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -33,6 +35,10 @@ public final class NumberedObjects {
             {"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"NAME"},"data":{"value":"FILLER"}}"""
                     .replace("FILLER", "x".repeat(1_024));
 
+    private static final String SECRET =
+            """
+            {"apiVersion":"v1","kind":"Secret","metadata":{"name":"NAME"},"data":{"value":"FILLER"}}""";
+
     private final String path;
     private final Map<Protocol, BodyTemplate> templates = new EnumMap<>(Protocol.class);
     private final AtomicInteger next = new AtomicInteger();
@@ -43,7 +49,7 @@ public final class NumberedObjects {
             templates.put(
                     protocol,
                     new BodyTemplate(
-                            protocol, template.replace("NAME", PREFIX + BodyTemplate.NUMBER)));
+                            protocol, template.replaceFirst("NAME", PREFIX + BodyTemplate.NUMBER)));
         }
     }
 
@@ -55,6 +61,16 @@ public final class NumberedObjects {
     /** ConfigMaps with 1 KiB of data. */
     public static NumberedObjects configMaps(String namespace) {
         return new NumberedObjects(namespace, "configmaps", CONFIG_MAP);
+    }
+
+    /** Secrets with 500 KiB of random data. */
+    public static NumberedObjects largeSecrets(String namespace) {
+        byte[] data = new byte[500 << 10];
+        new SplittableRandom(0).nextBytes(data);
+        return new NumberedObjects(
+                namespace,
+                "secrets",
+                SECRET.replace("FILLER", Base64.getEncoder().encodeToString(data)));
     }
 
     /**

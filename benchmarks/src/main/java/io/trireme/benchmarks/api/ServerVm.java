@@ -61,7 +61,7 @@ public final class ServerVm implements AutoCloseable {
     }
 
     /** All that was ever allocated on its heap. */
-    long allocatedBytes() {
+    public long allocatedBytes() {
         return threads.getTotalThreadAllocatedBytes();
     }
 

@@ -1,6 +1,7 @@
 package io.trireme.benchmarks.controlplane;
 
 import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaos.cluster.TriremeScript;
 
 import java.io.IOException;
 import java.net.URI;
@@ -33,6 +34,13 @@ public final class TriremeControlPlane implements MeasuredControlPlane {
             throws IOException, InterruptedException {
         Path root = Files.createTempDirectory(parent, "trireme-");
         return new TriremeControlPlane(RunningCluster.upWithSettings(root, SERVERS, settings));
+    }
+
+    /** Starts the servers of a given build, with its default settings. */
+    public static TriremeControlPlane start(TriremeScript build, Path parent)
+            throws IOException, InterruptedException {
+        Path root = Files.createTempDirectory(parent, "trireme-");
+        return new TriremeControlPlane(RunningCluster.up(build, root, SERVERS, 0, "hollow"));
     }
 
     @Override

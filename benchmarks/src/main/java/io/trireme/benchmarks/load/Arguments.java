@@ -85,6 +85,11 @@ public record Arguments(SortedMap<String, String> values) {
                 .collect(Collectors.toCollection(() -> EnumSet.noneOf(type)));
     }
 
+    /** As {@link #some}, for a single constant. */
+    public <E extends Enum<E>> E one(String name, Class<E> type) {
+        return constant(name, values.get(name), type);
+    }
+
     private static <E extends Enum<E>> E constant(String name, String value, Class<E> type) {
         return EnumSet.allOf(type).stream()
                 .filter(constant -> constant.name().equalsIgnoreCase(value))
