@@ -2,10 +2,12 @@ package io.trireme.node;
 
 import com.codahale.metrics.MetricRegistry;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.NetUtil;
 import io.trireme.client.ApiClient;
 import io.trireme.client.events.EventRecorder;
+import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.SharedInformers;
 
 import java.net.InetAddress;
@@ -89,5 +91,10 @@ public record NodeContext(
     /** The addresses in the canonical form that the API expects (RFC 5952). */
     public List<String> nodeAddressTexts() {
         return nodeAddresses.stream().map(NetUtil::toAddressString).toList();
+    }
+
+    /** Returns the informer of a watch, which the first call starts. */
+    public <T extends HasMetadata> Informer<T> informer(AgentWatch<T> watch) {
+        return watch.informer(informers, nodeName);
     }
 }

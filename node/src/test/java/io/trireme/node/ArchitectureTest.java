@@ -3,6 +3,7 @@ package io.trireme.node;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -100,4 +101,20 @@ final class ArchitectureTest {
                             "io.trireme.node.(kubelet|policy|proxy|loadbalancer|dns|liveness|hollow)..")
                     .should()
                     .notDependOnEachOther();
+
+    /** Hollow nodes would lack a watch that is opened elsewhere. */
+    @ArchTest
+    static final ArchRule watchesAreDeclaredInOnePlace =
+            noClasses()
+                    .that()
+                    .haveNameNotMatching(".*\\.(AgentWatch|WatchedObject)")
+                    .should()
+                    .accessTargetWhere(
+                            DescribedPredicate.describe(
+                                    "opens a watch",
+                                    access ->
+                                            access.getTargetOwner()
+                                                            .getName()
+                                                            .startsWith("io.trireme.client.")
+                                                    && access.getName().matches("informer|watch")));
 }

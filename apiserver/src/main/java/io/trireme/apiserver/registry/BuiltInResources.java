@@ -4,6 +4,7 @@ import io.trireme.api.GroupResource;
 import io.trireme.api.GroupVersionKind;
 import io.trireme.api.kinds.KindRules;
 import io.trireme.api.kinds.catalog.BuiltInKinds;
+import io.trireme.api.kinds.core.NodePeerView;
 import io.trireme.api.resource.ResourceDefinition;
 import io.trireme.apiserver.registry.cache.CacheMemory;
 import io.trireme.apiserver.registry.cache.WatchCache;
@@ -112,7 +113,7 @@ final class BuiltInResources {
                 new GroupResource(BuiltInKinds.storageKind(kind).group(), definition.plural());
         var cache =
                 caches.computeIfAbsent(
-                        storage, name -> new WatchCache(name, new FieldIndex(definition), memory));
+                        storage, name -> newCache(name, new FieldIndex(definition), memory));
         return new Resource(definition, rules(kind), storage, view(kind), effects, cache);
     }
 
@@ -127,5 +128,11 @@ final class BuiltInResources {
 
     ServiceAllocation allocation() {
         return allocation;
+    }
+
+    private static WatchCache newCache(GroupResource name, FieldIndex index, CacheMemory memory) {
+        return name.equals(new GroupResource("", "nodes"))
+                ? WatchCache.withReduced(name, index, memory, NodePeerView::of)
+                : new WatchCache(name, index, memory);
     }
 }

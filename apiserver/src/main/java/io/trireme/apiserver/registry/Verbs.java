@@ -1,5 +1,6 @@
 package io.trireme.apiserver.registry;
 
+import io.trireme.api.kinds.core.NodePeerView;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.status.StatusObject;
 import io.trireme.api.text.GoText;
@@ -136,6 +137,9 @@ final class Verbs {
         // A field selector may name a field that only the converted object has.
         var shown =
                 request.query().text("fieldSelector").isEmpty() ? form.shown(resource) : resource;
+        if (request.query().text(NodePeerView.PARAMETER).equals(NodePeerView.NAME)) {
+            shown = Watching.peerView(shown, options, form);
+        }
         return request.asksForWebSocket()
                 ? watching.overWebSocket(shown, options, form)
                 : watching.watch(shown, options, form);

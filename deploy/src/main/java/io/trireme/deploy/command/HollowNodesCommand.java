@@ -7,6 +7,7 @@ import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.certificates.Reloaded;
 import io.trireme.deploy.loop.RetryLoop;
 import io.trireme.deploy.pki.CertificateCheck;
+import io.trireme.node.agent.HollowAgentWatches;
 import io.trireme.node.hollow.HollowNode;
 import io.trireme.node.hollow.HollowNodeConfig;
 
@@ -68,6 +69,11 @@ public final class HollowNodesCommand implements Callable<Integer> {
             description = "the first node's index; fixes its pod addresses (default: 0)")
     private int firstIndex;
 
+    @Option(
+            names = "--agent-watches",
+            description = "also hold all watches of a real agent, to load the servers as it does")
+    private boolean agentWatches;
+
     @Parameters(arity = "1..*", paramLabel = "NAME", description = "the nodes' names")
     private List<String> names = List.of();
 
@@ -92,13 +98,20 @@ public final class HollowNodesCommand implements Callable<Integer> {
                             tls -> spread.connect(index, tls));
             transports.add(transport);
             opened.push(transport);
-            opened.push(
+            var client = new ApiClient(transport);
+            var random = new SecureRandom();
+            var node =
                     HollowNode.open(
-                            new HollowNodeConfig(name, firstIndex + i, Map.of(), leaseRenewal),
-                            new ApiClient(transport),
+                            new HollowNodeConfig(
+                                    name, firstIndex + i, Map.of(), leaseRenewal, agentWatches),
+                            client,
                             InstantSource.system(),
-                            new SecureRandom(),
-                            metrics));
+                            random,
+                            metrics);
+            opened.push(node);
+            if (agentWatches) {
+                opened.push(HollowAgentWatches.open(name, node.pods(), client, random));
+            }
         }
         var reloading =
                 new RetryLoop(

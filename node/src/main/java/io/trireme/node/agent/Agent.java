@@ -12,6 +12,7 @@ import io.trireme.client.ApiClient;
 import io.trireme.client.events.ApiEventRecorder;
 import io.trireme.client.informer.SharedInformers;
 import io.trireme.client.retry.RestartingThread;
+import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
 import io.trireme.node.cri.GrpcContainerRuntime;
 import io.trireme.node.dns.ClusterDns;
@@ -150,10 +151,11 @@ public final class Agent implements AutoCloseable {
         add(() -> eventLoops.shutdownGracefully(0, 2, TimeUnit.SECONDS).await());
         var events =
                 add(ApiEventRecorder.open(client, "kubelet", config.nodeName(), clock, metrics));
-        var informers = add(new SharedInformers(client, random, metrics));
+        var informers =
+                add(new SharedInformers(client.through(PeerViewTransport::new), random, metrics));
         informers.drop(Pod.class, PodFootprint::trim);
         informers.start();
-        cluster.servers().follow(informers);
+        cluster.servers().follow(AgentWatch.API_SERVERS.informer(informers, config.nodeName()));
         node =
                 new NodeContext(
                         config.nodeName(),

@@ -6,8 +6,7 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPort;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.trireme.api.names.IpAddress;
 import io.trireme.client.informer.EventHandler;
-import io.trireme.client.informer.InformerOptions;
-import io.trireme.client.informer.SharedInformers;
+import io.trireme.client.informer.Informer;
 import io.trireme.node.task.Deadline;
 
 import org.slf4j.Logger;
@@ -94,32 +93,25 @@ final class ApiServers {
                 .toList();
     }
 
-    /**
-     * Follows the EndpointSlice that the servers maintain. It is selected by name, not by label, so
-     * that other slices in the namespace cannot direct agents elsewhere.
-     */
-    void follow(SharedInformers informers) {
-        informers
-                .informer(
-                        EndpointSlice.class,
-                        new InformerOptions("default", "", "metadata.name=kubernetes"))
-                .addHandler(
-                        new EventHandler<>() {
-                            @Override
-                            public void added(EndpointSlice slice) {
-                                update(slice);
-                            }
+    /** Follows the EndpointSlice that the servers maintain. */
+    void follow(Informer<EndpointSlice> slices) {
+        slices.addHandler(
+                new EventHandler<>() {
+                    @Override
+                    public void added(EndpointSlice slice) {
+                        update(slice);
+                    }
 
-                            @Override
-                            public void updated(EndpointSlice before, EndpointSlice after) {
-                                update(after);
-                            }
+                    @Override
+                    public void updated(EndpointSlice before, EndpointSlice after) {
+                        update(after);
+                    }
 
-                            @Override
-                            public void deleted(EndpointSlice slice) {
-                                // The last known servers stay until the slice is created again.
-                            }
-                        });
+                    @Override
+                    public void deleted(EndpointSlice slice) {
+                        // The last known servers stay until the slice is created again.
+                    }
+                });
     }
 
     /** The candidates, and the servers that have left the endpoints lately. */

@@ -79,7 +79,7 @@ public final class ClusterDns implements AutoCloseable {
         this.nodeAddress = context.nodeAddress();
         this.loop = context.eventLoops().next();
         var metrics = new DnsMetrics(context.metrics());
-        this.directory = new ServiceDirectory(context.informers());
+        this.directory = new ServiceDirectory(context);
         this.forwarder = new Forwarder(new DnsClient(loop, UPSTREAM_TIMEOUT), metrics);
         var zone = new ZoneCache(config, directory, context.random());
         var rates = new QueryRates(config.address(), System::nanoTime);

@@ -5,6 +5,7 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.codec.dns.DnsRecordType;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
+import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
 import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.IpPrefix;
@@ -36,7 +37,7 @@ final class Peers {
     Peers(ClusterDnsConfig config, NodeContext context, EventLoop loop) {
         this.nodeName = context.nodeName();
         this.family = IpFamily.of(config.address());
-        this.nodes = context.informers().informer(Node.class);
+        this.nodes = context.informer(AgentWatch.PEERS);
         this.client = new DnsClient(loop, PROBE_TIMEOUT);
         this.probe =
                 new UpstreamQuery(

@@ -9,7 +9,8 @@ import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.Informer;
-import io.trireme.client.informer.SharedInformers;
+import io.trireme.node.AgentWatch;
+import io.trireme.node.NodeContext;
 import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.IpPrefix;
 
@@ -54,9 +55,9 @@ final class ServiceDirectory {
     private final Informer<EndpointSlice> slices;
     private volatile Set<String> suspects = Set.of();
 
-    ServiceDirectory(SharedInformers informers) {
-        services = informers.informer(Service.class);
-        slices = informers.informer(EndpointSlice.class);
+    ServiceDirectory(NodeContext context) {
+        services = context.informer(AgentWatch.SERVICES);
+        slices = context.informer(AgentWatch.ENDPOINT_SLICES);
         services.addIndex(BY_ADDRESS, service -> keys(clusterIps(service).stream()));
         slices.addIndex(
                 BY_SERVICE, slice -> serviceOf(slice).map(ObjectKey::toString).stream().toList());

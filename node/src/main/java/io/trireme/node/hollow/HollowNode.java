@@ -2,6 +2,7 @@ package io.trireme.node.hollow;
 
 import com.codahale.metrics.MetricRegistry;
 
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.trireme.client.ApiClient;
@@ -11,11 +12,11 @@ import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
-import io.trireme.client.informer.InformerOptions;
 import io.trireme.client.informer.OwnWrites;
 import io.trireme.client.informer.SharedInformers;
 import io.trireme.client.queue.ReconcileLoop;
 import io.trireme.client.queue.WorkQueue;
+import io.trireme.node.AgentWatch;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,9 +69,7 @@ public final class HollowNode implements AutoCloseable {
         this.client = client.withUserAgent("kubelet");
         this.clock = clock;
         this.informers = new SharedInformers(this.client, random, metrics);
-        this.pods =
-                informers.informer(
-                        Pod.class, InformerOptions.fields("spec.nodeName=" + config.name()));
+        this.pods = AgentWatch.OWN_PODS.informer(informers, config.name());
         this.ownWrites = new OwnWrites<>(pods);
         this.queue = new WorkQueue<>("hollow-" + config.name(), metrics);
         this.loop = new ReconcileLoop<>("hollow-" + config.name(), queue, WORKERS, this::reconcile);
@@ -86,10 +85,20 @@ public final class HollowNode implements AutoCloseable {
             MetricRegistry metrics) {
         var node = new HollowNode(config, client, clock, random, metrics);
         node.pods.addHandler(node.new PodHandler());
-        node.heartbeat = NodeHeartbeat.open(config, node.client, node.addresses.range(), clock);
+        Optional<Informer<Node>> watched =
+                config.watchesNode()
+                        ? Optional.of(AgentWatch.OWN_NODE.informer(node.informers, config.name()))
+                        : Optional.empty();
+        node.heartbeat =
+                NodeHeartbeat.open(config, node.client, watched, node.addresses.range(), clock);
         node.informers.start();
         node.loop.start();
         return node;
+    }
+
+    /** The pods that are bound to this node. */
+    public Informer<Pod> pods() {
+        return pods;
     }
 
     private final class PodHandler implements EventHandler<Pod> {

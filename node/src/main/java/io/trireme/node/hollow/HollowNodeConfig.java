@@ -13,9 +13,15 @@ import java.util.Map;
  * @param index from 0, different for each node of a cluster; fixes the range of its pod addresses
  * @param labels more labels for the Node object
  * @param leaseRenewal how often the Lease is renewed; Kubernetes' kubelet does so every 10 s
+ * @param watchesNode whether it watches its Node, as an agent does, instead of reading it at each
+ *     renewal
  */
 public record HollowNodeConfig(
-        String name, int index, Map<String, String> labels, Duration leaseRenewal) {
+        String name,
+        int index,
+        Map<String, String> labels,
+        Duration leaseRenewal,
+        boolean watchesNode) {
     /** Nodes that fit into the addresses 10.64.0.0/10 with {@link PodAddresses#COUNT} each. */
     public static final int INDEX_MAX = 4095;
 
@@ -36,6 +42,6 @@ public record HollowNodeConfig(
     }
 
     public static HollowNodeConfig of(String name, int index) {
-        return new HollowNodeConfig(name, index, Map.of(), Duration.ofSeconds(10));
+        return new HollowNodeConfig(name, index, Map.of(), Duration.ofSeconds(10), false);
     }
 }

@@ -7,6 +7,7 @@ import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
+import io.trireme.client.informer.Informer;
 import io.trireme.node.lease.NodeLease;
 
 import org.slf4j.Logger;
@@ -32,6 +33,7 @@ final class NodeHeartbeat implements AutoCloseable {
 
     private final HollowNodeConfig config;
     private final ApiClient client;
+    private final Optional<Informer<Node>> watched;
     private final String podRange;
     private final InstantSource clock;
     private final NodeLease lease;
@@ -42,9 +44,14 @@ final class NodeHeartbeat implements AutoCloseable {
     private String lastFailure = "";
 
     private NodeHeartbeat(
-            HollowNodeConfig config, ApiClient client, String podRange, InstantSource clock) {
+            HollowNodeConfig config,
+            ApiClient client,
+            Optional<Informer<Node>> watched,
+            String podRange,
+            InstantSource clock) {
         this.config = config;
         this.client = client;
+        this.watched = watched;
         this.podRange = podRange;
         this.clock = clock;
         this.lease = new NodeLease(client, config.name(), clock);
@@ -52,8 +59,12 @@ final class NodeHeartbeat implements AutoCloseable {
     }
 
     static NodeHeartbeat open(
-            HollowNodeConfig config, ApiClient client, String podRange, InstantSource clock) {
-        var heartbeat = new NodeHeartbeat(config, client, podRange, clock);
+            HollowNodeConfig config,
+            ApiClient client,
+            Optional<Informer<Node>> watched,
+            String podRange,
+            InstantSource clock) {
+        var heartbeat = new NodeHeartbeat(config, client, watched, podRange, clock);
         heartbeat.thread.start();
         return heartbeat;
     }
@@ -75,8 +86,11 @@ final class NodeHeartbeat implements AutoCloseable {
      */
     private boolean beat() throws InterruptedException {
         try {
-            // Read from the server's cache, as a kubelet does. The next beat repairs a stale read.
-            var node = client.resource(Node.class).findCached("", config.name());
+            var node = watched.flatMap(own -> own.find(ObjectKey.clusterScoped(config.name())));
+            if (node.isEmpty()) {
+                // From the server's cache, as a kubelet does. The next beat repairs a stale read.
+                node = client.resource(Node.class).findCached("", config.name());
+            }
             if (node.isEmpty() || mustWriteStatus(node.get())) {
                 writeStatus(
                         node.isPresent()

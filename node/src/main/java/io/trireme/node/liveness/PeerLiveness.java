@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.retry.RestartingThread;
+import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
 import io.trireme.node.linux.IpFamily;
 import io.trireme.node.task.PeriodicTask;
@@ -69,12 +70,12 @@ public final class PeerLiveness implements AutoCloseable {
     private PeerLiveness(NodeContext context, int port, Consumer<Set<String>> listener)
             throws IOException {
         this.self = new Peer(context.nodeName(), context.nodeAddress());
-        this.nodes = context.informers().informer(Node.class);
+        this.nodes = context.informer(AgentWatch.PEERS);
         this.listener = listener;
         this.detector = new FailureDetector(self);
         this.prober = new Prober(self.address(), port, KUBELET_PORT, detector::responded);
         this.hintSocket = new HintSocket(self.address(), port);
-        this.reporter = new SuspicionReporter(context, nodes);
+        this.reporter = new SuspicionReporter(context, context.informer(AgentWatch.OWN_NODE));
         this.warnings = new ProbeWarnings(context, nodes, port);
         this.controlPlane = new ControlPlaneCheck(context);
         this.metrics = new LivenessMetrics(context.metrics());

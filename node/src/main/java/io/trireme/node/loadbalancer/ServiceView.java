@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
-import io.trireme.client.informer.InformerOptions;
+import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
 import io.trireme.node.task.Wakeup;
 
@@ -31,13 +31,9 @@ final class ServiceView {
      */
     ServiceView(NodeContext context, Wakeup changed) {
         nodeKey = ObjectKey.clusterScoped(context.nodeName());
-        services = context.informers().informer(Service.class);
-        slices = context.informers().informer(EndpointSlice.class);
-        nodes =
-                context.informers()
-                        .informer(
-                                Node.class,
-                                InformerOptions.fields("metadata.name=" + context.nodeName()));
+        services = context.informer(AgentWatch.SERVICES);
+        slices = context.informer(AgentWatch.ENDPOINT_SLICES);
+        nodes = context.informer(AgentWatch.OWN_NODE);
         services.addIndex(BALANCED, one -> isBalanced(one) ? List.of(BALANCED) : List.of());
         slices.addIndex(
                 BY_SERVICE, slice -> serviceOf(slice).stream().map(ObjectKey::toString).toList());

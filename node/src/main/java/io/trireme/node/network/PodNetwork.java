@@ -12,6 +12,7 @@ import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.retry.Backoff;
 import io.trireme.client.retry.RestartingThread;
+import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.IpFamily;
@@ -89,8 +90,8 @@ public final class PodNetwork implements AutoCloseable {
         this.context = context;
         this.commands = commands;
         this.repairInterval = repairInterval;
-        this.nodes = context.informers().informer(Node.class);
-        this.serviceCidrs = context.informers().informer(ServiceCIDR.class);
+        this.nodes = context.informer(AgentWatch.PEERS);
+        this.serviceCidrs = context.informer(AgentWatch.SERVICE_CIDRS);
         this.masquerading = new Masquerading(new Nftables(commands));
         this.guard = new ClearTextGuard(new Nftables(commands), config.wireGuardDirectory());
         this.hostPorts = new HostPortRepair(config.cniCacheDirectory(), commands);

@@ -6,8 +6,8 @@ import io.fabric8.kubernetes.api.model.PodIP;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
-import io.trireme.client.informer.InformerOptions;
 import io.trireme.client.retry.RestartingThread;
+import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
 import io.trireme.node.RestoredVersion;
 import io.trireme.node.linux.IpPrefix;
@@ -35,11 +35,7 @@ public final class PodRangeGate implements NetworkGate {
 
     private PodRangeGate(NetworkGate next, Path ipamDirectory, NodeContext context) {
         this.next = next;
-        this.nodes =
-                context.informers()
-                        .informer(
-                                Node.class,
-                                InformerOptions.fields("metadata.name=" + context.nodeName()));
+        this.nodes = context.informer(AgentWatch.OWN_NODE);
         this.key = ObjectKey.clusterScoped(context.nodeName());
         // The host-local plugin keeps a file for each address under the network's name.
         this.allocations = ipamDirectory.resolve("trireme");

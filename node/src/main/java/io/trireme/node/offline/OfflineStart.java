@@ -4,8 +4,8 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiUnreachableException;
-import io.trireme.client.informer.InformerOptions;
 import io.trireme.client.informer.SharedInformers;
+import io.trireme.node.AgentWatch;
 import io.trireme.node.linux.BootId;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.Tasks;
@@ -193,10 +193,7 @@ public final class OfflineStart implements AutoCloseable {
         var wakeup = new Wakeup();
         if (kubeletPods.isPresent()) {
             runningPods = kubeletPods.get();
-            var pods =
-                    informers.informer(
-                            Pod.class,
-                            InformerOptions.fields("spec.nodeName=" + settings.nodeName()));
+            var pods = AgentWatch.OWN_PODS.informer(informers, settings.nodeName());
             boolean secrets = settings.mode() == SavedStateMode.ALL;
             podSaver = Optional.of(new PodSaver(files, servers, pods, secrets, wakeup));
             podSaver.get().follow();

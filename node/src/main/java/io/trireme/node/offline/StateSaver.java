@@ -9,9 +9,9 @@ import io.fabric8.kubernetes.api.model.networking.v1.ServiceCIDR;
 import io.trireme.client.ResourceType;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
-import io.trireme.client.informer.InformerOptions;
 import io.trireme.client.informer.SharedInformers;
 import io.trireme.client.json.ObjectCodec;
+import io.trireme.node.AgentWatch;
 import io.trireme.node.RestoredVersion;
 import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Wakeup;
@@ -76,10 +76,10 @@ final class StateSaver {
                     .find(type.group(), type.version(), type.resource())
                     .ifPresent(informer -> follow(StateKey.ofCollection(kind, ""), informer));
         }
-        String own = "metadata.name=" + settings.nodeName();
+        String own = AgentWatch.OWN_NODE.options(settings.nodeName()).fieldSelector();
         follow(
                 StateKey.ofCollection(Node.class, own),
-                informers.informer(Node.class, InformerOptions.fields(own)));
+                AgentWatch.OWN_NODE.informer(informers, settings.nodeName()));
     }
 
     private <T extends HasMetadata> void follow(StateKey key, Informer<T> informer) {

@@ -9,7 +9,7 @@ import io.trireme.api.pod.TrafficPolicy;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
-import io.trireme.client.informer.InformerOptions;
+import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
 import io.trireme.node.linux.IpPrefix;
 
@@ -33,13 +33,9 @@ final class PolicyCaches {
     private record Parsed(String version, Policy policy) {}
 
     PolicyCaches(NodeContext context) {
-        policies = context.informers().informer(NetworkPolicy.class);
-        slices = context.informers().informer(EndpointSlice.class);
-        pods =
-                context.informers()
-                        .informer(
-                                Pod.class,
-                                InformerOptions.fields("spec.nodeName=" + context.nodeName()));
+        policies = context.informer(AgentWatch.NETWORK_POLICIES);
+        slices = context.informer(AgentWatch.ENDPOINT_SLICES);
+        pods = context.informer(AgentWatch.OWN_PODS);
     }
 
     void subscribe(Runnable changed) {

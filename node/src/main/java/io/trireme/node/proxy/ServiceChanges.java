@@ -10,7 +10,7 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
-import io.trireme.client.informer.InformerOptions;
+import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
 import io.trireme.node.linux.IpPrefix;
 
@@ -70,11 +70,9 @@ final class ServiceChanges {
 
     ServiceChanges(NodeContext context) {
         nodeName = context.nodeName();
-        services = context.informers().informer(Service.class);
-        slices = context.informers().informer(EndpointSlice.class);
-        nodes =
-                context.informers()
-                        .informer(Node.class, InformerOptions.fields("metadata.name=" + nodeName));
+        services = context.informer(AgentWatch.SERVICES);
+        slices = context.informer(AgentWatch.ENDPOINT_SLICES);
+        nodes = context.informer(AgentWatch.OWN_NODE);
     }
 
     void subscribe(ProxyMetrics metrics) {

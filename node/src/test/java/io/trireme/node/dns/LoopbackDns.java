@@ -39,7 +39,7 @@ final class LoopbackDns implements AutoCloseable {
     static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
 
     final FakeNode node = new FakeNode();
-    final ServiceDirectory directory = new ServiceDirectory(node.context.informers());
+    final ServiceDirectory directory = new ServiceDirectory(node.context);
     final Forwarder forwarder;
     final InetSocketAddress address;
 

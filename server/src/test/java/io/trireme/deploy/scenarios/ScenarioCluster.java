@@ -146,7 +146,7 @@ final class ScenarioCluster implements AutoCloseable {
         cluster.startControllers(UnaryOperator.identity());
         cluster.startScheduler();
         for (int i = 0; i < count; i++) {
-            cluster.startHollowNode(new HollowNodeConfig("hollow-" + i, i, Map.of(), SOON));
+            cluster.startHollowNode(new HollowNodeConfig("hollow-" + i, i, Map.of(), SOON, false));
         }
         return cluster;
     }

@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -87,7 +88,7 @@ public final class CacheFeed implements AutoCloseable {
     public CacheFeed(Store store, Collection<WatchCache> caches, CacheMemory memory) {
         this.store = store;
         this.memory = memory;
-        all = List.copyOf(caches);
+        all = withReduced(caches.stream());
         for (var cache : caches) {
             cachesByPrefix.put(StorageKeys.prefix(cache.resource()), cache);
         }
@@ -114,8 +115,16 @@ public final class CacheFeed implements AutoCloseable {
         }
         followed.clear();
         followed.putAll(wanted);
-        all = Stream.concat(cachesByPrefix.values().stream(), followed.values().stream()).toList();
-        fills.keySet().removeIf(cache -> cache(StorageKeys.prefix(cache.resource())) != cache);
+        all =
+                withReduced(
+                        Stream.concat(
+                                cachesByPrefix.values().stream(), followed.values().stream()));
+        fills.keySet().retainAll(Set.copyOf(all));
+    }
+
+    private static List<WatchCache> withReduced(Stream<WatchCache> caches) {
+        return caches.flatMap(cache -> Stream.concat(Stream.of(cache), cache.reduced().stream()))
+                .toList();
     }
 
     /** Every cache holds all changes up to this revision. */
@@ -343,15 +352,17 @@ public final class CacheFeed implements AutoCloseable {
                                 }
                             });
         }
-        byCache.forEach(
-                (cache, changes) -> {
-                    var fill = fills.get(cache);
-                    if (fill != null) {
-                        fill.apply(changes);
-                    } else {
-                        cache.apply(changes);
-                    }
-                });
+        byCache.forEach(this::apply);
+    }
+
+    private void apply(WatchCache cache, List<WatchCache.Change> changes) {
+        var fill = fills.get(cache);
+        if (fill != null) {
+            fill.apply(changes);
+        } else {
+            cache.apply(changes);
+        }
+        cache.reduced().ifPresent(reduced -> apply(reduced, changes));
     }
 
     /** Null for what nobody serves. */

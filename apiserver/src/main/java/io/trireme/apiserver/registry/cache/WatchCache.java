@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
 
 /**
  * The present objects of one resource and its recent events. Changed by the feed's thread only;
@@ -44,14 +45,51 @@ public final class WatchCache {
 
     private final CacheMemory memory;
 
+    /** Present in a reduced cache: it leaves out the fields that its watchers do not need. */
+    private final Optional<UnaryOperator<byte[]>> reduction;
+
+    private final Optional<WatchCache> reduced;
+
     /**
      * @param memory shared by all caches of a server
      */
     public WatchCache(GroupResource resource, ObjectIndexer indexer, CacheMemory memory) {
+        this(resource, indexer, memory, Optional.empty(), Optional.empty());
+    }
+
+    private WatchCache(
+            GroupResource resource,
+            ObjectIndexer indexer,
+            CacheMemory memory,
+            Optional<UnaryOperator<byte[]>> reduction,
+            Optional<WatchCache> reduced) {
+        this.reduction = reduction;
+        this.reduced = reduced;
         this.resource = resource;
         this.indexer = indexer;
         this.memory = memory;
         present = Snapshot.empty(indexer.groupField());
+    }
+
+    /**
+     * A cache that has a {@link #reduced} one, whose objects' JSON has passed through a function.
+     */
+    public static WatchCache withReduced(
+            GroupResource resource,
+            ObjectIndexer indexer,
+            CacheMemory memory,
+            UnaryOperator<byte[]> reduction) {
+        var reduced =
+                new WatchCache(resource, indexer, memory, Optional.of(reduction), Optional.empty());
+        return new WatchCache(resource, indexer, memory, Optional.empty(), Optional.of(reduced));
+    }
+
+    /**
+     * A second cache with a few fields of the same objects. An update of other fields is no event
+     * there, so it costs that cache's watchers nothing.
+     */
+    public Optional<WatchCache> reduced() {
+        return reduced;
     }
 
     public GroupResource resource() {
@@ -245,7 +283,15 @@ public final class WatchCache {
 
     /** An entry of the store as this cache keeps it. */
     CachedObject index(String path, KeyValue entry) {
-        return memory.retained(indexer.index(path, entry), entry);
+        if (reduction.isEmpty()) {
+            return memory.retained(indexer.index(path, entry), entry);
+        }
+        // The store does not have this body, so it stays on the heap.
+        var value = Bytes.wrap(reduction.get().apply(entry.value().array()));
+        return indexer.index(
+                path,
+                new KeyValue(
+                        entry.key(), value, entry.created(), entry.modified(), entry.version()));
     }
 
     /** The feed's thread only: as the only writer of the events it needs no lock. */
@@ -268,6 +314,9 @@ public final class WatchCache {
     private Snapshot apply(Snapshot state, Change change, Optional<CachedObject> object) {
         var revision = change.event().revision();
         var before = state.find(change.path());
+        if (reduction.isPresent() && heldJson(before).equals(heldJson(object))) {
+            return state.at(revision);
+        }
         if (object.isEmpty() && before.isPresent() && before.get().body() instanceof BodyInStore) {
             change.event().previous().ifPresent(memory.bodies()::remember);
         }
@@ -287,6 +336,10 @@ public final class WatchCache {
             return state.without(before.get()).at(revision);
         }
         return state.at(revision);
+    }
+
+    private static Optional<Bytes> heldJson(Optional<CachedObject> object) {
+        return object.map(one -> Bytes.wrap(one.body().held().orElseThrow().bytes()));
     }
 
     private void append(CacheEvent event) {

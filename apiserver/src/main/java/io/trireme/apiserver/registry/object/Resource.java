@@ -37,6 +37,11 @@ public record Resource(
         return new Resource(definition, rules, storage, other, effects, cache);
     }
 
+    /** The same, read from another cache. */
+    public Resource withCache(WatchCache other) {
+        return new Resource(definition, rules, storage, view, effects, other);
+    }
+
     /** The name that messages use. */
     public GroupResource name() {
         return definition.groupResource();

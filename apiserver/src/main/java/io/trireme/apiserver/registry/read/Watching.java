@@ -3,6 +3,7 @@ package io.trireme.apiserver.registry.read;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 
+import io.trireme.api.kinds.core.NodePeerView;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.status.StatusObject;
@@ -103,6 +104,23 @@ public final class Watching {
         var headers = contentType(form);
         return new ApiReply.Streaming(
                 200, headers, sink -> new Session(resource, options, form, start, sink).run());
+    }
+
+    /**
+     * The Nodes in the {@link NodePeerView}. Protobuf and Tables are rejected, because they would
+     * share their cached encodings with the whole Nodes of the same revision.
+     */
+    public static Resource peerView(Resource resource, ListOptions options, ReplyForm form) {
+        var reduced = resource.cache().reduced();
+        if (reduced.isEmpty()
+                || !options.selection().everything()
+                || form.syntax() != ReplyForm.Syntax.JSON
+                || form.shape() == ReplyForm.Shape.TABLE) {
+            throw Failures.badRequest(
+                    NodePeerView.PARAMETER
+                            + " needs a watch of all Nodes in JSON, without a selector or a Table");
+        }
+        return resource.withCache(reduced.get());
     }
 
     /** Waits until the cache holds what a watch begins with. */

@@ -301,6 +301,10 @@ final class WatchCacheTest {
     }
 
     private void put(long revision, String path) {
+        put(cache, revision, path);
+    }
+
+    private static void put(WatchCache cache, long revision, String path) {
         cache.apply(
                 List.of(
                         new WatchCache.Change(
@@ -347,5 +351,26 @@ final class WatchCacheTest {
         public Optional<String> groupField() {
             return Optional.of("group");
         }
+    }
+
+    @Test
+    void updateOfOtherFieldsWakesNoWatcherOfAReducedCacheAndTakesNoHistory() {
+        var reduced =
+                WatchCache.withReduced(
+                                cache.resource(),
+                                new Indexer(),
+                                cache.memory(),
+                                _ -> "{\"metadata\":{}}".getBytes(UTF_8))
+                        .reduced()
+                        .orElseThrow();
+        put(reduced, 1, "a/x");
+        long history = reduced.eventBytes();
+        assertEquals(List.of(), poll(reduced.openAtPresent(Scope.ALL).cursor()).orElseThrow());
+
+        put(reduced, 2, "a/x");
+
+        assertEquals(0, wakes.get());
+        assertEquals(1, reduced.waiting());
+        assertEquals(history, reduced.eventBytes());
     }
 }

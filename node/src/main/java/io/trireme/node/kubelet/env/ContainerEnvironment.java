@@ -21,6 +21,7 @@ import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.events.EventRecorder;
 import io.trireme.client.informer.Informer;
+import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
 import io.trireme.node.kubelet.reference.ReferencedObjects;
 
@@ -44,7 +45,7 @@ public final class ContainerEnvironment {
 
     public ContainerEnvironment(
             NodeContext context, ReferencedObjects objects, Map<String, Quantity> nodeAllocatable) {
-        this.services = context.informers().informer(Service.class);
+        this.services = context.informer(AgentWatch.SERVICES);
         this.objects = objects;
         this.events = context.events();
         this.downwardApi = new DownwardApi(nodeAllocatable);

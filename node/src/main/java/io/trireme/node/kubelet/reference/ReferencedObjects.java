@@ -6,6 +6,8 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
+import io.trireme.client.ApiClient;
+import io.trireme.client.events.EventRecorder;
 import io.trireme.node.NodeContext;
 import io.trireme.node.task.Quota;
 
@@ -19,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
 /**
  * The ConfigMaps and Secrets that tracked pods name. Pods that name the same object share its
@@ -36,7 +39,9 @@ public final class ReferencedObjects implements AutoCloseable {
 
     private record Shared(WatchedObject object, Set<String> podUids) {}
 
-    private final NodeContext context;
+    private final ApiClient client;
+    private final EventRecorder events;
+    private final RandomGenerator random;
     private final Consumer<String> changedPodUid;
     private final Map<Reference, Shared> watches = new HashMap<>();
     private final Map<String, Set<Reference>> referencesByPod = new HashMap<>();
@@ -44,8 +49,15 @@ public final class ReferencedObjects implements AutoCloseable {
     private final Set<String> warnedPodUids = ConcurrentHashMap.newKeySet();
     private boolean closed;
 
-    private ReferencedObjects(NodeContext context, Consumer<String> changedPodUid) {
-        this.context = context;
+    /** As {@link #open}, for a node without an agent. */
+    public ReferencedObjects(
+            ApiClient client,
+            EventRecorder events,
+            RandomGenerator random,
+            Consumer<String> changedPodUid) {
+        this.client = client;
+        this.events = events;
+        this.random = random;
         this.changedPodUid = changedPodUid;
     }
 
@@ -54,7 +66,8 @@ public final class ReferencedObjects implements AutoCloseable {
      *     changes or is deleted, and when a read that failed would now succeed; must not block
      */
     public static ReferencedObjects open(NodeContext context, Consumer<String> changedPodUid) {
-        return new ReferencedObjects(context, changedPodUid);
+        return new ReferencedObjects(
+                context.client(), context.events(), context.random(), changedPodUid);
     }
 
     /** Watches what the pod names now, and no longer what it named before. Returns at once. */
@@ -63,12 +76,11 @@ public final class ReferencedObjects implements AutoCloseable {
         Set<Reference> named = Reference.allOf(pod);
         replace(uid, named).forEach(WatchedObject::close);
         if (!watchesAll(uid, named) && warnedPodUids.add(uid)) {
-            context.events()
-                    .warning(
-                            pod,
-                            "TooManyWatches",
-                            "The kubelet watches %d ConfigMaps and Secrets for a pod and %d for the node. Changes to the others reach this pod late."
-                                    .formatted(POD_WATCHES_MAX, WATCHES_MAX));
+            events.warning(
+                    pod,
+                    "TooManyWatches",
+                    "The kubelet watches %d ConfigMaps and Secrets for a pod and %d for the node. Changes to the others reach this pod late."
+                            .formatted(POD_WATCHES_MAX, WATCHES_MAX));
         }
     }
 
@@ -116,7 +128,8 @@ public final class ReferencedObjects implements AutoCloseable {
     private Shared watch(Reference reference, PodShare share) {
         Runnable changed = () -> podsNaming(reference).forEach(changedPodUid);
         return new Shared(
-                WatchedObject.open(reference, context, share, changed), new LinkedHashSet<>());
+                WatchedObject.open(reference, client, random, share, changed),
+                new LinkedHashSet<>());
     }
 
     private synchronized List<String> podsNaming(Reference reference) {
@@ -151,7 +164,7 @@ public final class ReferencedObjects implements AutoCloseable {
             shared = watches.get(new Reference(kind, namespace, name));
         }
         return shared == null
-                ? context.client().resource(kind).find(namespace, name)
+                ? client.resource(kind).find(namespace, name)
                 : shared.object().find().map(kind::cast);
     }
 

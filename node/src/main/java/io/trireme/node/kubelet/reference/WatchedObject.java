@@ -1,6 +1,7 @@
 package io.trireme.node.kubelet.reference;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ListOptions;
@@ -9,7 +10,6 @@ import io.trireme.client.ResourceClient;
 import io.trireme.client.WatchOptions;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.client.retry.Backoff;
-import io.trireme.node.NodeContext;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,10 +73,14 @@ final class WatchedObject implements AutoCloseable {
     private volatile boolean closed;
 
     private WatchedObject(
-            Reference reference, NodeContext context, PodShare share, Runnable changed) {
+            Reference reference,
+            ApiClient client,
+            RandomGenerator random,
+            PodShare share,
+            Runnable changed) {
         this.reference = reference;
-        this.client = context.client().resource(reference.kind());
-        this.random = context.random();
+        this.client = client.resource(reference.kind());
+        this.random = random;
         this.share = share;
         this.changed = changed;
         // The names of image pull secrets are not validated, so they may hold selector syntax.
@@ -85,8 +89,12 @@ final class WatchedObject implements AutoCloseable {
     }
 
     static WatchedObject open(
-            Reference reference, NodeContext context, PodShare share, Runnable changed) {
-        var watched = new WatchedObject(reference, context, share, changed);
+            Reference reference,
+            ApiClient client,
+            RandomGenerator random,
+            PodShare share,
+            Runnable changed) {
+        var watched = new WatchedObject(reference, client, random, share, changed);
         watched.thread.start();
         return watched;
     }

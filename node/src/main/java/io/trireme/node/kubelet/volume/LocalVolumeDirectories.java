@@ -15,7 +15,7 @@ import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.informer.Informer;
-import io.trireme.client.informer.InformerOptions;
+import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
 import io.trireme.node.RestoredVersion;
 import io.trireme.node.task.PeriodicTask;
@@ -75,11 +75,7 @@ public final class LocalVolumeDirectories implements AutoCloseable {
         this.podsDirectory = podsDirectory;
         this.key = ObjectKey.clusterScoped(context.nodeName());
         this.nodes = context.client().resource(Node.class);
-        this.informer =
-                context.informers()
-                        .informer(
-                                Node.class,
-                                InformerOptions.fields("metadata.name=" + context.nodeName()));
+        this.informer = context.informer(AgentWatch.OWN_NODE);
     }
 
     /**

@@ -10,7 +10,7 @@ import io.fabric8.kubernetes.api.model.storage.CSIDriver;
 import io.trireme.api.pod.VolumeProof;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.Informer;
-import io.trireme.client.informer.InformerOptions;
+import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
 import io.trireme.node.kubelet.csi.CsiPlugins;
 import io.trireme.node.kubelet.plugin.PluginRegistry;
@@ -40,11 +40,7 @@ final class NodeStorage implements AutoCloseable {
     NodeStorage(NodeContext context, StockKubeletDirectory root, Runnable driverRegistered) {
         this.context = context;
         this.root = root;
-        this.node =
-                context.informers()
-                        .informer(
-                                Node.class,
-                                InformerOptions.fields("metadata.name=" + context.nodeName()));
+        this.node = context.informer(AgentWatch.OWN_NODE);
         this.plugins = new CsiPlugins(context, node, driverRegistered);
         this.csiVolumes = new CsiVolumes(root, plugins, this::inUseChanged);
         this.attachments = new Attachments(context, node, csiVolumes::inUse);

@@ -6,7 +6,7 @@ import io.trireme.api.pod.Amounts;
 import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.Informer;
-import io.trireme.client.informer.InformerOptions;
+import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.kubelet.KubeletConfig;
@@ -61,11 +61,7 @@ public final class Kubelet implements RunningPods, AutoCloseable {
             PeerImages peerImages,
             LeaseExtension leaseGuard) {
         var machine = Machine.read(config.rootDirectory(), config.maxPods());
-        Informer<Node> node =
-                context.informers()
-                        .informer(
-                                Node.class,
-                                InformerOptions.fields("metadata.name=" + context.nodeName()));
+        Informer<Node> node = context.informer(AgentWatch.OWN_NODE);
         var monitor = new RuntimeMonitor(runtime, context.metrics());
         var capacity = Amounts.of(machine.capacity());
         var allocatable = machine.capacityLess(policy.unallocatable(capacity));

@@ -8,8 +8,8 @@ import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
-import io.trireme.client.informer.InformerOptions;
 import io.trireme.client.retry.RestartingThread;
+import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
 import io.trireme.node.RestoredVersion;
 import io.trireme.node.cri.ContainerRuntime;
@@ -72,11 +72,7 @@ public final class PodWorkers implements AutoCloseable {
             RuntimeMonitor monitor,
             NodeView node,
             Optional<PeerImages> peers) {
-        this.pods =
-                context.informers()
-                        .informer(
-                                Pod.class,
-                                InformerOptions.fields("spec.nodeName=" + context.nodeName()));
+        this.pods = context.informer(AgentWatch.OWN_PODS);
         var references =
                 ReferencedObjects.open(
                         context, uid -> find(uid).ifPresent(PodWorker::inputChanged));
