@@ -1,6 +1,7 @@
 package io.trireme.deploy.loopback;
 
 import io.trireme.apiserver.BodySink;
+import io.trireme.apiserver.BodySource;
 import io.trireme.apiserver.BodyWriter;
 import io.trireme.client.ApiStream;
 import io.trireme.client.ApiUnreachableException;
@@ -10,12 +11,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedTransferQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -33,14 +36,22 @@ final class LoopbackStream implements ApiStream {
         @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
         record Bytes(byte[] content) implements Piece {}
 
+        /** The source of a relay has more. */
+        record Ready(LoopbackRelay relay) implements Piece {}
+
         record End(Optional<Throwable> failure) implements Piece {}
     }
 
     private final int status;
     private final SortedMap<String, String> headers;
-    private final BlockingQueue<Piece> pieces = new ArrayBlockingQueue<>(CHUNKS_MAX);
+
+    /** Has no lock, because the thread that feeds the watch caches adds to it. */
+    private final BlockingQueue<Piece> pieces = new LinkedTransferQueue<>();
+
+    private final Semaphore room = new Semaphore(CHUNKS_MAX);
     private final LineSplitter lines = new LineSplitter();
     private final List<Runnable> closeActions = new ArrayList<>();
+    private volatile Optional<LoopbackRelay> lastRelay = Optional.empty();
     private volatile boolean closed;
     private boolean ended;
 
@@ -75,13 +86,8 @@ final class LoopbackStream implements ApiStream {
             log.atError().setCause(e).log("in-process response failed");
             failure = Optional.of(e);
         }
-        try {
-            // The reader may have gone; then nobody takes the end either, and nobody misses it.
-            if (!closed) {
-                pieces.put(new Piece.End(failure));
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+        if (!closed) {
+            pieces.add(new Piece.End(failure));
         }
     }
 
@@ -106,7 +112,11 @@ final class LoopbackStream implements ApiStream {
                 return Optional.empty();
             }
             switch (pieces.take()) {
-                case Piece.Bytes(var content) -> lines.add(content);
+                case Piece.Bytes(var content) -> {
+                    room.release();
+                    lines.add(content);
+                }
+                case Piece.Ready(var relay) -> lines.add(relay.poll());
                 case Piece.End(var failure) -> {
                     ended = true;
                     if (failure.isPresent()) {
@@ -131,9 +141,11 @@ final class LoopbackStream implements ApiStream {
             actions = List.copyOf(closeActions);
         }
         // A writer that waits for room finds some, then finds the stream closed.
+        room.release();
+        lastRelay.ifPresent(LoopbackRelay::end);
         pieces.clear();
-        // Wakes a waiting reader. If the writer has filled the queue again, that wakes it too.
-        var _ = pieces.offer(new Piece.Bytes(new byte[0]));
+        // Wakes a waiting reader.
+        pieces.add(new Piece.Bytes(new byte[0]));
         actions.forEach(action -> Thread.ofVirtual().name("loopback-close").start(action));
     }
 
@@ -143,7 +155,7 @@ final class LoopbackStream implements ApiStream {
         public void write(byte[] chunk) throws IOException {
             requireOpen();
             try {
-                if (!pieces.offer(new Piece.Bytes(chunk), STALL_MAX_SECONDS, TimeUnit.SECONDS)) {
+                if (!room.tryAcquire(STALL_MAX_SECONDS, TimeUnit.SECONDS)) {
                     close();
                     throw new IOException("the reader is not consuming the stream");
                 }
@@ -152,6 +164,22 @@ final class LoopbackStream implements ApiStream {
                 throw new IOException("interrupted", e);
             }
             requireOpen();
+            pieces.add(new Piece.Bytes(chunk));
+        }
+
+        @Override
+        public boolean relay(BodySource source, Duration limit)
+                throws IOException, InterruptedException {
+            var relay = new LoopbackRelay(source, ready -> pieces.add(new Piece.Ready(ready)));
+            lastRelay = Optional.of(relay);
+            if (closed) {
+                relay.end();
+            }
+            byte[] ready = relay.run(limit);
+            if (ready.length > 0) {
+                write(ready);
+            }
+            return true;
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.trireme.deploy.loopback;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.client.ApiUnreachableException;
 
@@ -16,9 +17,11 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 final class LoopbackStreamTest {
     private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Duration FOREVER = Duration.ofDays(1);
 
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
@@ -106,5 +109,90 @@ final class LoopbackStreamTest {
         stream.close();
         stream.close();
         await().atMost(LIMIT).until(() -> failed.get() && actions.get() == 1);
+    }
+
+    /** Yields the chunks in order, and always has more. */
+    private static BodySource source(
+            List<Thread> pollers, Supplier<Optional<byte[]>> last, String... chunks) {
+        var left = new ArrayDeque<>(List.of(chunks));
+        return onMore -> {
+            pollers.add(Thread.currentThread());
+            onMore.run();
+            return left.isEmpty() ? last.get() : Optional.of(bytes(left.remove()));
+        };
+    }
+
+    @Test
+    void readerPollsARelayedSourceBetweenTheWrites() throws InterruptedException {
+        var pollers = new CopyOnWriteArrayList<Thread>();
+        var stream =
+                LoopbackStream.start(
+                        200,
+                        new TreeMap<>(),
+                        sink -> {
+                            sink.write(bytes("1\n"));
+                            sink.relay(
+                                    source(pollers, Optional::empty, "", "2\n", "", "3\n"),
+                                    FOREVER);
+                            sink.write(bytes("4\n"));
+                        });
+
+        assertEquals(List.of("1", "2", "3", "4"), lines(stream));
+        assertEquals(
+                Collections.nCopies(4, Thread.currentThread()), pollers.subList(1, pollers.size()));
+    }
+
+    @Test
+    void bytesThatAreReadyBeforeARelayAreNotOvertaken() throws InterruptedException {
+        var source = source(new CopyOnWriteArrayList<>(), Optional::empty, "1\n", "2\n");
+        var stream =
+                LoopbackStream.start(
+                        200,
+                        new TreeMap<>(),
+                        sink -> {
+                            sink.relay(source, FOREVER);
+                            sink.relay(source, FOREVER);
+                        });
+
+        assertEquals(List.of("1", "2"), lines(stream));
+    }
+
+    @Test
+    void failureOfARelayedSourceCutsTheStreamOff() {
+        var source =
+                source(
+                        new CopyOnWriteArrayList<>(),
+                        () -> {
+                            throw new IllegalStateException("on purpose");
+                        },
+                        "");
+        var stream =
+                LoopbackStream.start(200, new TreeMap<>(), sink -> sink.relay(source, FOREVER));
+
+        assertThrows(ApiUnreachableException.class, stream::nextLine);
+    }
+
+    @Test
+    void closeEndsARelay() throws InterruptedException {
+        var polled = new CountDownLatch(1);
+        var returned = new CountDownLatch(1);
+        BodySource silent =
+                _ -> {
+                    polled.countDown();
+                    return Optional.of(new byte[0]);
+                };
+        var stream =
+                LoopbackStream.start(
+                        200,
+                        new TreeMap<>(),
+                        sink -> {
+                            sink.relay(silent, FOREVER);
+                            returned.countDown();
+                        });
+        polled.await();
+
+        stream.close();
+
+        assertTrue(returned.await(1, TimeUnit.MINUTES));
     }
 }
