@@ -37,7 +37,7 @@ record CacheIndex(Map<GroupResource, WatchCache> caches) implements ObjectIndex 
 
         @Override
         public String field(String name) {
-            return object.fields().getOrDefault(name, "");
+            return object.field(name);
         }
 
         @Override

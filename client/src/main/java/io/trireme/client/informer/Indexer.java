@@ -32,26 +32,55 @@ final class Indexer<T extends HasMetadata> {
 
     private static final class Index<T> {
         private final Function<T, List<String>> valuesOf;
-        private final Map<String, TreeMap<ObjectKey, T>> byValue = new HashMap<>();
+
+        /** Sorted by key. A single object, as for each uid, is in a small immutable map. */
+        private final Map<String, Map<ObjectKey, T>> byValue = new HashMap<>();
 
         Index(Function<T, List<String>> valuesOf) {
             this.valuesOf = valuesOf;
         }
 
         void put(ObjectKey key, T object) {
-            for (var value : values(key, object)) {
-                byValue.computeIfAbsent(value, _ -> new TreeMap<>()).put(key, object);
-            }
+            putUnder(values(key, object), key, object);
         }
 
         void remove(ObjectKey key, T object) {
-            for (var value : values(key, object)) {
-                byValue.computeIfPresent(
-                        value,
-                        (_, entries) -> {
-                            entries.remove(key);
-                            return entries.isEmpty() ? null : entries;
-                        });
+            removeUnder(values(key, object), key);
+        }
+
+        /** Most updates keep their values, and then the entries stay in place. */
+        void replace(ObjectKey key, T before, T after) {
+            var old = values(key, before);
+            var values = values(key, after);
+            if (!old.equals(values)) {
+                removeUnder(old, key);
+            }
+            putUnder(values, key, after);
+        }
+
+        private void putUnder(List<String> values, ObjectKey key, T object) {
+            for (var value : values) {
+                var entries = byValue.get(value);
+                if (entries instanceof TreeMap) {
+                    entries.put(key, object);
+                } else if (entries == null || entries.containsKey(key)) {
+                    byValue.put(value, Map.of(key, object));
+                } else {
+                    var several = new TreeMap<>(entries);
+                    several.put(key, object);
+                    byValue.put(value, several);
+                }
+            }
+        }
+
+        private void removeUnder(List<String> values, ObjectKey key) {
+            for (var value : values) {
+                var entries = byValue.getOrDefault(value, Map.of());
+                if (entries.size() > 1) {
+                    entries.remove(key);
+                } else if (entries.containsKey(key)) {
+                    byValue.remove(value);
+                }
             }
         }
 
@@ -84,10 +113,11 @@ final class Indexer<T extends HasMetadata> {
                 () -> {
                     T before = objects.get(key);
                     for (var index : indexes.values()) {
-                        if (before != null) {
-                            index.remove(key, before);
+                        if (before == null) {
+                            index.put(key, object);
+                        } else {
+                            index.replace(key, before, object);
                         }
-                        index.put(key, object);
                     }
                     // Last, so that a write that failed half way can be made again.
                     objects.put(key, object);

@@ -8,7 +8,8 @@ import java.util.Map;
  * An object with what a selector asks of it.
  *
  * @param path namespace and name, or the name alone: the object's part of its key
- * @param fields selectable fields by selector name; an absent value is the empty string
+ * @param fields the selectable fields besides name and namespace, by selector name; an absent value
+ *     is the empty string
  * @param costBytes the estimated heap that the object takes in this process apart from its body:
  *     this record, and the decoded copies that informers and other readers keep
  */
@@ -21,6 +22,18 @@ public record CachedObject(
         Map<String, String> labels,
         Map<String, String> fields,
         int costBytes) {
+
+    public static final String NAME = "metadata.name";
+    public static final String NAMESPACE = "metadata.namespace";
+
+    /** The value that a field selector compares; empty if there is none. */
+    public String field(String selectorName) {
+        return switch (selectorName) {
+            case NAME -> name;
+            case NAMESPACE -> namespace;
+            default -> fields.getOrDefault(selectorName, "");
+        };
+    }
 
     /** The same with other selectable fields. */
     public CachedObject withFields(Map<String, String> others) {

@@ -67,7 +67,14 @@ final class ObjectTree {
 
     /** Takes the place of an object of the same group and path. */
     ObjectTree with(CachedObject object) {
-        return new ObjectTree(group, with(root, object));
+        return new ObjectTree(group, with(root, group.apply(object), object));
+    }
+
+    /** Also removes the object's previous version, if that is in another group. */
+    ObjectTree with(CachedObject object, Optional<CachedObject> previous) {
+        boolean moved =
+                previous.isPresent() && !group.apply(previous.get()).equals(group.apply(object));
+        return (moved ? without(previous.get()) : this).with(object);
     }
 
     ObjectTree without(CachedObject object) {
@@ -107,17 +114,17 @@ final class ObjectTree {
         return order == 0 ? path.compareTo(object.path()) : order;
     }
 
-    private Node with(Node node, CachedObject object) {
+    private Node with(Node node, String objectGroup, CachedObject object) {
         if (node == null) {
             return Node.of(null, object, null);
         }
-        int order = compare(group.apply(object), object.path(), node.object());
+        int order = compare(objectGroup, object.path(), node.object());
         if (order == 0) {
             return Node.of(node.left(), object, node.right());
         }
         return order < 0
-                ? balanced(with(node.left(), object), node.object(), node.right())
-                : balanced(node.left(), node.object(), with(node.right(), object));
+                ? balanced(with(node.left(), objectGroup, object), node.object(), node.right())
+                : balanced(node.left(), node.object(), with(node.right(), objectGroup, object));
     }
 
     private Node without(Node node, CachedObject object) {

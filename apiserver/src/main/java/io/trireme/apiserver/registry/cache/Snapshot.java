@@ -47,10 +47,16 @@ public final class Snapshot {
     }
 
     Snapshot with(CachedObject object) {
-        var before = find(object.path());
+        return with(object, find(object.path()));
+    }
+
+    /**
+     * @param before the object of that path in this snapshot
+     */
+    Snapshot with(CachedObject object, Optional<CachedObject> before) {
         return new Snapshot(
                 objects.with(object),
-                groups.map(tree -> before.map(tree::without).orElse(tree).with(object)),
+                groups.map(tree -> tree.with(object, before)),
                 revision,
                 costBytes + object.costBytes() - before.map(CachedObject::costBytes).orElse(0),
                 heldBodyBytes

@@ -323,7 +323,7 @@ public final class WatchCache {
         if (object.isPresent()) {
             var type = before.isPresent() ? CacheEvent.Type.MODIFIED : CacheEvent.Type.ADDED;
             append(new CacheEvent(type, object.get(), before, revision, memory.encodings()));
-            return state.with(object.get()).at(revision);
+            return state.with(object.get(), before).at(revision);
         }
         if (before.isPresent()) {
             append(

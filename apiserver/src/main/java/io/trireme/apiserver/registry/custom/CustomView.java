@@ -185,7 +185,7 @@ final class CustomView implements ObjectView, ObjectVersions {
     /** Fields of which the index of stored objects does not tell the served value. */
     private Predicate<String> untoldOf(CachedObject object) {
         return field ->
-                remote || (defaulted.get().contains(field) && object.fields().get(field).isEmpty());
+                remote || (defaulted.get().contains(field) && object.field(field).isEmpty());
     }
 
     private static boolean hasDefault(JsonNode schema, List<String> path) {

@@ -44,7 +44,7 @@ public final class FieldIndex implements ObjectIndexer {
     private static final String CONTROLLER = "reportingComponent";
 
     /** What is said of many objects is held once, such as a node's name or {@code Running}. */
-    private static final RecentTexts TEXTS = new RecentTexts();
+    private static final RecentValues VALUES = new RecentValues();
 
     private final Map<String, List<String>> selectable;
     private final Optional<String> groupField;
@@ -96,26 +96,25 @@ public final class FieldIndex implements ObjectIndexer {
         var meta = tree.path("metadata");
         var labels = new HashMap<String, String>();
         for (var label : meta.path("labels").properties()) {
-            labels.put(TEXTS.shared(label.getKey()), TEXTS.shared(label.getValue().asString("")));
+            labels.put(label.getKey(), label.getValue().asString(""));
         }
-        String namespace = TEXTS.shared(meta.path("namespace").asString(""));
+        String namespace = VALUES.shared(meta.path("namespace").asString(""));
         String name = meta.path("name").asString("");
         var fields = new HashMap<String, String>();
         for (var field : selectable.entrySet()) {
-            String value = value(tree, field.getKey(), field.getValue());
-            fields.put(field.getKey(), TEXTS.shared(value));
+            fields.put(field.getKey(), value(tree, field.getKey(), field.getValue()));
         }
-        fields.put("metadata.name", name);
-        fields.put("metadata.namespace", namespace);
+        // Without these, the objects of one template have equal fields.
+        fields.remove(CachedObject.NAME);
+        fields.remove(CachedObject.NAMESPACE);
         return new CachedObject(
                 path,
                 StoredJson.of(bytes),
                 entry.modified(),
                 namespace,
                 name,
-                // Smaller than any other map, by half.
-                Map.copyOf(labels),
-                Map.copyOf(fields),
+                VALUES.shared(labels),
+                VALUES.shared(fields),
                 cost.bytes(unmanaged, meta, fields));
     }
 

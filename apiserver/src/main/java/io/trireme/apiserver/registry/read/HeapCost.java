@@ -51,7 +51,7 @@ enum HeapCost {
 
     /**
      * @param json the object without its managed fields, which no reader keeps
-     * @param metadata with labels, owner references and finalizers
+     * @param metadata with name, namespace, labels, owner references and finalizers
      * @param fields the selectable fields
      */
     int bytes(byte[] json, JsonNode metadata, Map<String, String> fields) {
@@ -60,16 +60,20 @@ enum HeapCost {
             labels +=
                     VALUE_BYTES + label.getKey().length() + label.getValue().asString("").length();
         }
-        int entry = ENTRY_BYTES + labels;
+        String name = metadata.path("name").asString("");
+        // A name is kept again as part of the key.
+        int entry =
+                ENTRY_BYTES
+                        + labels
+                        + 2 * (name.length() + metadata.path("namespace").asString("").length());
         for (String value : fields.values()) {
-            // A name is kept again as part of the key.
             entry += 2 * value.length();
         }
         boolean decoded =
                 switch (this) {
                     case METADATA, EVENT -> false;
                     case SECRET -> DECODED_SECRET_TYPES.contains(fields.getOrDefault("type", ""));
-                    case CONFIG_MAP -> DECODED_CONFIG_MAP.equals(fields.get("metadata.name"));
+                    case CONFIG_MAP -> DECODED_CONFIG_MAP.equals(name);
                     case DECODED -> true;
                 };
         if (decoded) {
@@ -92,7 +96,7 @@ enum HeapCost {
         return bytes;
     }
 
-    /** Two copies, as of pods in the controller manager and the scheduler. */
+    /** One decoded copy with its indexes, if it shares little with other objects. */
     private static int decodedBytes(byte[] json) {
         int values = 0;
         for (int i = ORDINARY_BYTES_MAX; i < json.length; i++) {

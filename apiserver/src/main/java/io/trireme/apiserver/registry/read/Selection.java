@@ -66,8 +66,7 @@ public record Selection(
 
     boolean matches(CachedObject object) {
         return matchesButFields(object)
-                && fields.matches(
-                        field -> object.fields().getOrDefault(view.storedField(field), ""));
+                && fields.matches(field -> object.field(view.storedField(field)));
     }
 
     /** Whether it is all of a namespace, so that counts are known without looking. */
