@@ -122,13 +122,9 @@ final class Verbs {
         return replies.list(
                 form.shown(resource),
                 form,
-                isBuffered(request)
+                form.inProcess()
                         ? listing.list(resource, options, BUFFERED_BYTES)
                         : listing.list(resource, options));
-    }
-
-    private static boolean isBuffered(ApiRequest request) {
-        return request.headers().has(ApiRequest.BUFFERED_HEADER);
     }
 
     private ApiReply watch(Resource resource, ApiRequest request, RequestInfo info, ReplyForm form)
@@ -424,7 +420,7 @@ final class Verbs {
                         resource, inPages(ListOptions.of(request.query(), info, resource, false)));
         new CollectionDeletion(deletion).delete(context, options, page.objects());
         var shown =
-                isBuffered(request)
+                form.inProcess()
                         ? page.objects().subList(0, page.countWithin(BUFFERED_BYTES))
                         : page.objects();
         try {

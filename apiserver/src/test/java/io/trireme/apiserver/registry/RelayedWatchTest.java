@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +12,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.codec.Json;
 import io.trireme.apiserver.ApiReply;
+import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.BodySink;
 import io.trireme.apiserver.BodySource;
 import io.trireme.apiserver.HttpHeaders;
@@ -50,10 +52,11 @@ final class RelayedWatchTest {
         private volatile BodySource source;
 
         SteppedWatch(String query, String accept) throws InterruptedException {
-            var headers = HttpHeaders.of("Accept", accept);
-            var reply =
-                    registry.handle(
-                            TestRegistry.request("GET", MAPS + "?watch=1" + query, headers, ""));
+            this(MAPS + "?watch=1" + query, HttpHeaders.of("Accept", accept));
+        }
+
+        SteppedWatch(String path, HttpHeaders headers) throws InterruptedException {
+            var reply = registry.handle(TestRegistry.request("GET", path, headers, ""));
             var writer = assertInstanceOf(ApiReply.Streaming.class, reply).writer();
             ended =
                     new FutureTask<>(
@@ -158,6 +161,57 @@ final class RelayedWatchTest {
         assertSame(one.poll().orElseThrow(), other.poll().orElseThrow());
         one.handBack();
         assertEquals(List.of("a", "b", "c"), one.names());
+    }
+
+    @Test
+    void linesOfInProcessWatchesAreNotCached() throws Exception {
+        var inProcess = HttpHeaders.of(ApiRequest.BUFFERED_HEADER, "true");
+        var one = new SteppedWatch(MAPS + "?watch=1", inProcess);
+        var other = new SteppedWatch(MAPS + "?watch=1", inProcess);
+
+        create("a", 1);
+        assertNotSame(one.poll().orElseThrow(), other.poll().orElseThrow());
+        create("b", 1);
+        create("c", 1);
+        assertNotSame(one.poll().orElseThrow(), other.poll().orElseThrow());
+
+        assertEquals(List.of("a", "b", "c"), one.names());
+    }
+
+    @Test
+    void watchOfOneNameInAllNamespacesIsNotWokenByOthers() throws Exception {
+        var watch =
+                new SteppedWatch(
+                        "/api/v1/configmaps?watch=1&fieldSelector=metadata.name%3Db",
+                        HttpHeaders.EMPTY);
+
+        create("a", 1);
+        assertEquals(0, watch.woken.availablePermits());
+        create("b", 1);
+
+        assertEquals(1, watch.woken.availablePermits());
+        assertTrue(watch.poll().isPresent());
+        assertEquals(List.of("b"), watch.names());
+    }
+
+    @Test
+    void watchOfAFieldValueIsWokenWhenAnObjectLosesIt() throws Exception {
+        var watch =
+                new SteppedWatch(
+                        "/api/v1/nodes?watch=1&fieldSelector=spec.unschedulable%3Dtrue",
+                        HttpHeaders.EMPTY);
+        String node = "{\"metadata\": {\"name\": \"n\"}, \"spec\": {\"unschedulable\": true}}";
+        assertEquals(201, registry.call("POST", "/api/v1/nodes", node).status());
+        registry.catchUp();
+        assertTrue(watch.poll().isPresent());
+
+        assertEquals(
+                200,
+                registry.call("PUT", "/api/v1/nodes/n", node.replace("true", "false")).status());
+        registry.catchUp();
+
+        assertEquals(2, watch.woken.availablePermits());
+        assertEquals("DELETED", Json.parse(watch.poll().orElseThrow()).path("type").asString());
     }
 
     @Test

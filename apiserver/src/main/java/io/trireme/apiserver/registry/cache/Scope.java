@@ -20,6 +20,12 @@ public sealed interface Scope {
      */
     record Group(String value, String namespace) implements Scope {}
 
+    /**
+     * The objects of all namespaces with a value of a selectable field. Only they wake a watcher,
+     * but there is no index, so a snapshot returns all objects.
+     */
+    record Field(String name, String value) implements Scope {}
+
     /** The object of a path, whether it is there or not. */
     record One(String path) implements Scope {}
 

@@ -106,7 +106,7 @@ public final class Snapshot {
 
     public List<CachedObject> of(Scope scope) {
         return switch (scope) {
-            case Scope.All() -> objects();
+            case Scope.All _, Scope.Field _ -> objects();
             case Scope.Namespace(var name) -> objects.of("", name);
             case Scope.Group(var value, var namespace) -> groups.orElseThrow().of(value, namespace);
             case Scope.One(var path) -> find(path).map(List::of).orElse(List.of());

@@ -2,6 +2,7 @@ package io.trireme.apiserver.registry.cache;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.Set;
  */
 final class Waiters {
     private final Map<Scope, Set<Position>> byScope = new HashMap<>();
+    private final Set<String> fields = new HashSet<>();
     private List<Runnable> woken = new ArrayList<>();
 
     /** A watcher's place in the ring. */
@@ -47,8 +49,16 @@ final class Waiters {
     void add(Position position, Runnable onEvent) {
         if (!position.isWaiting()) {
             byScope.computeIfAbsent(position.scope, _ -> new LinkedHashSet<>()).add(position);
+            if (position.scope instanceof Scope.Field field) {
+                fields.add(field.name());
+            }
         }
         position.onEvent = onEvent;
+    }
+
+    /** The names of every {@link Scope.Field} that has waited. A resource has only a few. */
+    Set<String> fields() {
+        return fields;
     }
 
     void remove(Position position) {

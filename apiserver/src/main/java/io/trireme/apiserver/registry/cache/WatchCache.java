@@ -360,6 +360,10 @@ public final class WatchCache {
             // Who saw the object in another group is told that it left.
             event.previous().ifPresent(previous -> addGroups(scopes, previous));
         }
+        for (String field : waiters.fields()) {
+            scopes.add(new Scope.Field(field, object.field(field)));
+            event.previous().ifPresent(old -> scopes.add(new Scope.Field(field, old.field(field))));
+        }
         return scopes;
     }
 

@@ -22,6 +22,7 @@ import java.util.Optional;
  * @param pretty whether JSON is laid out for people
  * @param metaVersion the version of meta.k8s.io that Tables and bare metadata have
  * @param ofList for bare metadata: whether the client asked for that of a list
+ * @param inProcess whether the client runs in this server
  */
 public record ReplyForm(
         Shape shape,
@@ -29,7 +30,8 @@ public record ReplyForm(
         Syntax syntax,
         boolean pretty,
         String metaVersion,
-        boolean ofList) {
+        boolean ofList,
+        boolean inProcess) {
 
     /** Of what kind the answer is. */
     enum Shape {
@@ -103,7 +105,8 @@ public record ReplyForm(
                         syntax.get(),
                         !watch && PrettyPrint.wanted(request, range),
                         range.parameters().getOrDefault("v", "v1"),
-                        range.parameter("as").equals(LIST));
+                        range.parameter("as").equals(LIST),
+                        request.headers().has(ApiRequest.BUFFERED_HEADER));
             }
         }
         throw notAcceptable(known, watch);

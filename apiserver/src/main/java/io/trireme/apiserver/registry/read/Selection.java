@@ -41,9 +41,17 @@ public record Selection(
             return new Scope.One(resource.path(namespace, single.get()));
         }
         var group = resource.cache().groupField().flatMap(fields::required);
-        return group.isPresent() && view.identity()
-                ? new Scope.Group(group.get(), namespace)
-                : Scope.namespace(namespace);
+        if (group.isPresent() && view.identity()) {
+            return new Scope.Group(group.get(), namespace);
+        }
+        if (!namespace.isEmpty() || !view.identity()) {
+            return Scope.namespace(namespace);
+        }
+        return fields.requirements().stream()
+                .filter(FieldSelector.Requirement::equal)
+                .<Scope>map(required -> new Scope.Field(required.field(), required.value()))
+                .findFirst()
+                .orElse(Scope.ALL);
     }
 
     /** Whether an object of the cache is one of them. */

@@ -6,6 +6,8 @@ import io.trireme.apiserver.registry.object.StoredObject;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -123,24 +125,27 @@ final class WatchLines {
     byte[] lines(List<CacheEvent> events) {
         return switch (events.size()) {
             case 0 -> NOTHING;
-            case 1 ->
-                    shown(events.getFirst())
-                            .map(shown -> line(events.getFirst(), shown))
-                            .orElse(NOTHING);
+            case 1 -> line(events.getFirst());
             default ->
-                    events.getLast()
-                            .encodedWithoutWaiting(
-                                    new Several(events.size(), form, selection),
-                                    () -> joined(events));
+                    form.inProcess()
+                            ? joined(events)
+                            : events.getLast()
+                                    .encodedWithoutWaiting(
+                                            new Several(events.size(), form, selection),
+                                            () -> joined(events));
         };
     }
 
     private byte[] joined(List<CacheEvent> events) {
-        var lines = new ByteArrayOutputStream();
+        var lines = new ArrayList<byte[]>(events.size());
+        int length = 0;
         for (var event : events) {
-            shown(event).ifPresent(shown -> lines.writeBytes(line(event, shown)));
+            lines.add(line(event));
+            length += lines.getLast().length;
         }
-        return lines.toByteArray();
+        var joined = ByteBuffer.allocate(length);
+        lines.forEach(joined::put);
+        return joined.array();
     }
 
     /** An event as this watch reports it. */
@@ -161,11 +166,19 @@ final class WatchLines {
         return Optional.of(new Shown(type, new StoredObject(object.body(), event.revision())));
     }
 
+    private byte[] line(CacheEvent event) {
+        return shown(event).map(shown -> line(event, shown)).orElse(NOTHING);
+    }
+
     private byte[] line(CacheEvent event, Shown shown) {
         boolean columns = wantsColumns();
         var encoding = new Encoding(form, shown.type(), columns, selection.view());
         Supplier<byte[]> encoder =
                 () -> renderer.event(form, shown.type(), shown.object(), columns);
+        if (form.inProcess()) {
+            // A server has one informer for an object, so nobody would ask for these bytes again.
+            return encoder.get();
+        }
         return isLight(event)
                 ? event.encodedWithoutWaiting(encoding, encoder)
                 : event.encoded(encoding, encoder);
