@@ -30,7 +30,8 @@ public record ApiRequest(
         List<X509Certificate> clientIntermediates) {
     /**
      * Marks a client that buffers responses in the server's own heap. Its paged lists end after a
-     * few MiB, and so do the items in the response to its deletecollection.
+     * few MiB, and so do the items in the response to its deletecollection. The encodings of its
+     * watch events are not cached.
      */
     public static final String BUFFERED_HEADER = "Trireme-Buffered";
 
