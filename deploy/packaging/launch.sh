@@ -33,7 +33,7 @@ memory_mib() {
 }
 
 # A server's default heap: a quarter of the memory, which the servers of a local cluster share, and
-# between 1 and 8 GiB. It is never more than half of the memory: RocksDB and Netty are not in it.
+# between 1 and 31 GiB. It is never more than half of the memory: RocksDB and Netty are not in it.
 default_server_heap() {
   local memory heap
   memory=$(memory_mib)
@@ -41,7 +41,7 @@ default_server_heap() {
   heap=$((memory / 4))
   [ -z "${TRIREME_LOCAL_CLUSTER:-}" ] || heap=$((heap / 3))
   [ "$heap" -ge 1024 ] || heap=1024
-  [ "$heap" -le 8192 ] || heap=8192
+  [ "$heap" -le 31744 ] || heap=31744 # A larger heap needs 64-bit references.
   [ "$heap" -le $((memory / 2)) ] || heap=$((memory / 2))
   echo "${heap}m"
 }

@@ -61,7 +61,7 @@ api-advertise: 192.0.2.11:6443
 
 # The API server's connection limit. Each node uses one or two connections, and each connection takes up to 40 KiB
 # of heap. Excess connections are closed at once and counted (trireme_apiserver_connections_refused_total). Size it
-# so that a single server can serve all nodes, and keep the unit's LimitNOFILE higher.
+# so that a single server can serve all nodes, and keep the unit's LimitNOFILE higher. The default follows the heap.
 # api-connections-max: 8192
 
 # The etcd API's listen address; without this key it is disabled. Clients (etcdctl and others) need a certificate

@@ -39,7 +39,7 @@ final class DefaultHeapTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1024, -Xmx512m", "3000, -Xmx1024m", "16384, -Xmx4096m", "262144, -Xmx8192m"})
+    @CsvSource({"1024, -Xmx512m", "3000, -Xmx1024m", "16384, -Xmx4096m", "262144, -Xmx31744m"})
     void theHeapFollowsTheMachine(long machineMib, String option) throws Exception {
         assertEquals(option, heap(machineMib, Map.of()));
     }

@@ -49,11 +49,7 @@ public final class ClientCertificates {
 
     private static final String UID = "KUBERNETESUID";
 
-    /**
-     * The default limit of connections. Nodes call in turn, so a cache too small for them never
-     * hits.
-     */
-    private static final int CACHE_MAX = 8192;
+    private static final int CACHE_MAX = ClientLimits.OF_THIS_PROCESS.credentials();
 
     /** The search for a chain grows fast with the number of certificates to choose from. */
     private static final int INTERMEDIATES_MAX = 5;

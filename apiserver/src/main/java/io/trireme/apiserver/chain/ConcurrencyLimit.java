@@ -18,10 +18,12 @@ final class ConcurrencyLimit {
     /** Counted apart, so that users' watches cannot keep nodes from seeing their pods. */
     private final Semaphore nodeStreams;
 
+    private final int watchesMax;
     private final AtomicLong readOnlyCount;
     private final AtomicLong mutatingCount;
 
     ConcurrencyLimit(RequestLimits limits, LabelledMetrics metrics) {
+        this.watchesMax = limits.watchesMax();
         this.streams = new Semaphore(limits.watchesMax());
         this.nodeStreams = new Semaphore(limits.watchesMax());
         var gauge =
@@ -60,6 +62,13 @@ final class ConcurrencyLimit {
     Permit enterSetup(FlowControl.Route route, ApiRequest request, RequestInfo info, User user)
             throws InterruptedException {
         return info.isWatch() ? route.acquire(request, info, user) : Permit.NONE;
+    }
+
+    WatchCounts watches() {
+        return new WatchCounts(
+                watchesMax - nodeStreams.availablePermits(),
+                watchesMax - streams.availablePermits(),
+                watchesMax);
     }
 
     /** Administrators and the built-in leaders can watch even when others have used the limit. */

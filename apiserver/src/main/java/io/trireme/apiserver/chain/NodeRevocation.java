@@ -7,6 +7,7 @@ import io.trireme.api.nodeclaim.NodeClaim;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ObjectReader;
+import io.trireme.serving.ClientLimits;
 
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -20,8 +21,7 @@ public final class NodeRevocation {
     private static final GroupResource CONFIG_MAPS = new GroupResource("", "configmaps");
     private static final GroupResource NODES = new GroupResource("", "nodes");
 
-    /** The default limit of connections. */
-    private static final int CACHE_MAX = 8192;
+    private static final int CACHE_MAX = ClientLimits.OF_THIS_PROCESS.credentials();
 
     private final ObjectReader objects;
 

@@ -113,6 +113,10 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         return flowControl;
     }
 
+    public WatchCounts watches() {
+        return concurrency.watches();
+    }
+
     /**
      * Sets a check that gets each authenticated node's name and request, and may throw a status.
      */

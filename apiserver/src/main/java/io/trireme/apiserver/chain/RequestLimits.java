@@ -1,5 +1,7 @@
 package io.trireme.apiserver.chain;
 
+import io.trireme.serving.ClientLimits;
+
 import java.time.Duration;
 
 /**
@@ -11,9 +13,10 @@ import java.time.Duration;
  */
 public record RequestLimits(
         int readOnlyMax, int mutatingMax, int heartbeatsMax, int watchesMax, Duration requestMax) {
-    /** Kubernetes' 600 seats, and 50 more. */
+    /** Kubernetes' 600 seats, and 50 more. The watches follow the heap. */
     public static final RequestLimits DEFAULT =
-            new RequestLimits(400, 200, 50, 20_000, Duration.ofSeconds(60));
+            new RequestLimits(
+                    400, 200, 50, ClientLimits.OF_THIS_PROCESS.watches(), Duration.ofSeconds(60));
 
     public RequestLimits {
         if (readOnlyMax < 1

@@ -15,6 +15,7 @@ import io.trireme.apiserver.chain.BearerTokens;
 import io.trireme.apiserver.chain.NodeRevocation;
 import io.trireme.apiserver.chain.RequestChain;
 import io.trireme.apiserver.chain.TokenFile;
+import io.trireme.apiserver.chain.WatchCounts;
 import io.trireme.apiserver.flowcontrol.FlowConfig;
 import io.trireme.apiserver.http.ServerStartException;
 import io.trireme.apiserver.http.StatusReplies;
@@ -301,6 +302,10 @@ public final class ApiServer implements AutoCloseable {
     /** From now on, sends network clients away while this server is unhealthy. Call it once. */
     public void followHealth(Supplier<Health> health) {
         gate.start(health, () -> http.endWatches(HealthGate::isWatch));
+    }
+
+    public WatchCounts watches() {
+        return chain.watches();
     }
 
     /** The listen address, with the bound port. */

@@ -6,6 +6,7 @@ import io.trireme.api.text.GoText;
 import io.trireme.api.text.Sha256;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.tokens.TokenClaims.Reference;
+import io.trireme.serving.ClientLimits;
 
 import tools.jackson.databind.node.ObjectNode;
 
@@ -38,7 +39,8 @@ public final class ServiceAccountTokens {
     private final LegacyTokens legacy;
 
     /** The key's id by the token's digest: a signature is too costly to check per request. */
-    private final Map<String, String> verified = LruMaps.atMost(4096);
+    private final Map<String, String> verified =
+            LruMaps.atMost(ClientLimits.OF_THIS_PROCESS.credentials());
 
     private volatile Consumer<User> oldKeyObserver = _ -> {};
 

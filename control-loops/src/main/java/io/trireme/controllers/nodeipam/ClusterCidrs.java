@@ -65,6 +65,14 @@ public record ClusterCidrs(List<Block> blocks, List<IpRange> reserved) {
         return new ClusterCidrs(blocks, ranges(reserved));
     }
 
+    /** The number of nodes that can get their ranges. */
+    public int nodesMax() {
+        return blocks.stream()
+                .mapToInt(block -> block.count() - PodCidrPlan.taken(block, reserved).cardinality())
+                .min()
+                .orElse(0);
+    }
+
     private static List<IpRange> ranges(List<String> texts) {
         return texts.stream()
                 .map(String::strip)

@@ -62,7 +62,7 @@ final class PodCidrPlan {
         return free;
     }
 
-    private static BitSet taken(Block block, List<IpRange> ranges) {
+    static BitSet taken(Block block, List<IpRange> ranges) {
         var taken = new BitSet(block.count());
         BigInteger start = block.range().nth(BigInteger.ZERO).value();
         int shift = block.range().address().width() - block.nodeLength();

@@ -3,6 +3,7 @@ package io.trireme.deploy.command;
 import io.trireme.deploy.check.CheckReport;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.install.ExpectedNodes;
 import io.trireme.deploy.install.HaPreset;
 import io.trireme.deploy.install.Init;
 import io.trireme.deploy.install.Machine;
@@ -46,6 +47,13 @@ public final class InitCommand implements Callable<Integer> {
             description =
                     "set all that the highest HA level needs, and print what that costs; needs --virtual-ip, or a load balancer's name in --tls-san")
     private boolean ha;
+
+    @Option(
+            names = "--expected-nodes",
+            paramLabel = "N",
+            description =
+                    "widen the pod range for this many nodes, with a reserve (default: a range for 256)")
+    private Optional<Integer> expectedNodes = Optional.empty();
 
     @Option(names = "--dry-run", description = "print what would be done, and exit")
     private boolean dryRun;
@@ -110,6 +118,11 @@ public final class InitCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(),
                     "--restore keeps the old cluster's settings, so leave out --ha; afterwards `trireme status` shows what the next HA level needs");
+        }
+        if (expectedNodes.isPresent() && (from != null || imported.isGiven())) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--restore and --import keep the old cluster's pod range, so leave out --expected-nodes");
         }
         if (dryRun && imported.isGiven()) {
             throw new ParameterException(
@@ -229,6 +242,10 @@ public final class InitCommand implements Callable<Integer> {
 
     private MachineSpec machineSpec() throws IOException {
         MachineSpec own = options.spec(true);
+        if (expectedNodes.isPresent()) {
+            own = ExpectedNodes.apply(own, expectedNodes.get());
+            run.result("The pod range is " + own.settings().get("cluster-cidr") + ".");
+        }
         if (ha) {
             own = HaPreset.apply(own);
             run.result(HaPreset.describe(own));

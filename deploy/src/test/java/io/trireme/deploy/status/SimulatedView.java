@@ -64,6 +64,7 @@ public final class SimulatedView {
                         new ServerReport.Backups(true, false, Optional.empty()),
                         WriteRates.NONE,
                         Optional.empty(),
+                        Optional.empty(),
                         Optional.empty());
         return new ServerReport(
                 server.name(), ClusterVersion.CURRENT.value(), raft, Optional.of(details));

@@ -7,7 +7,6 @@ import io.trireme.deploy.config.ServerConfig;
 
 import java.io.IOException;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The settings of {@code init --ha}: all that the highest HA level needs besides its machines. */
@@ -23,17 +22,7 @@ public final class HaPreset {
      * @throws ConfigException if a choice would keep the cluster at a lower level
      */
     public static MachineSpec apply(MachineSpec spec) throws IOException {
-        var settings = new TreeMap<>(spec.settings());
-        settings.putIfAbsent(FAILOVER, "fast");
-        var ha =
-                new MachineSpec(
-                        spec.name(),
-                        spec.address(),
-                        spec.server(),
-                        spec.agent(),
-                        spec.names(),
-                        settings,
-                        spec.agentArguments());
+        MachineSpec ha = spec.withDefault(FAILOVER, "fast");
         ServerConfig config = ServerSettings.chosen(ha).validate();
         if (config.virtualIp().ip().isEmpty() && findBalancer(spec).isEmpty()) {
             throw new ConfigException(

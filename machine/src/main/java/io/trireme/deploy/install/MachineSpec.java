@@ -40,6 +40,13 @@ public record MachineSpec(
         agentArguments = List.copyOf(agentArguments);
     }
 
+    /** The same choices with a setting, unless they have that key. */
+    MachineSpec withDefault(String key, String value) {
+        var more = new TreeMap<>(settings);
+        more.putIfAbsent(key, value);
+        return new MachineSpec(name, address, server, agent, names, more, agentArguments);
+    }
+
     IpAddress ip() {
         return IpAddress.find(address).orElseThrow();
     }

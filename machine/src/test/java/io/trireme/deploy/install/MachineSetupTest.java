@@ -327,4 +327,33 @@ final class MachineSetupTest {
 
         assertTrue(warnings.getFirst().endsWith("add 192.0.2.11 to NO_PROXY"));
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "192.0.2.1, 24, 1, 10.244.0.0/16",
+        "192.0.2.1, 24, 204, 10.244.0.0/16",
+        "192.0.2.1, 24, 205, 10.244.0.0/15",
+        "192.0.2.1, 24, 5000, 10.224.0.0/11",
+        "192.0.2.1, 25, 50000, 10.128.0.0/9",
+        "2001:db8::1, 24, 5000, fd00:10:244::/51"
+    })
+    void podRangeFollowsTheExpectedNodes(String address, String mask, int nodes, String range)
+            throws IOException {
+        var sized =
+                ExpectedNodes.apply(spec(address, Map.of("node-cidr-mask-size-ipv4", mask)), nodes);
+
+        assertEquals(range, sized.settings().get("cluster-cidr"));
+    }
+
+    @Test
+    void expectedNodesMustFit() throws IOException {
+        var usual = spec("192.0.2.1", Map.of());
+        // The Service range takes half of it.
+        var chosen = spec("192.0.2.1", Map.of("cluster-cidr", "10.96.0.0/15"));
+
+        assertEquals(chosen, ExpectedNodes.apply(chosen, 256));
+        assertInvalid("room for 256 nodes", () -> ExpectedNodes.apply(chosen, 257));
+        assertInvalid("room for 32768 nodes", () -> ExpectedNodes.apply(usual, 40_000));
+        assertInvalid("from 1 to 50000", () -> ExpectedNodes.apply(usual, 0));
+    }
 }

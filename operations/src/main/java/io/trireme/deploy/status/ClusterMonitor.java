@@ -115,7 +115,10 @@ public final class ClusterMonitor implements AutoCloseable {
         return view.find(server).flatMap(found -> StopAdvice.findObstacle(found, view, ageMax));
     }
 
-    /** Adds a feature to the status. Call it before the API server opens. */
+    /**
+     * Adds a feature to the status. One with required fields must be added before the API server
+     * opens.
+     */
     public void add(StatusSource source) {
         parts.own().add(source);
     }

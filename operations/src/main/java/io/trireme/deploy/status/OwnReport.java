@@ -129,7 +129,9 @@ public final class OwnReport {
                 ReportExchange.fromTree(supplied.required("backups"), ServerReport.Backups.class),
                 writes(),
                 Optional.of(health()),
-                store.lastRepair());
+                store.lastRepair(),
+                supplied.optional("capacity")
+                        .map(tree -> ReportExchange.fromTree(tree, Capacity.Report.class)));
     }
 
     private static Optional<RunningBuild> readBuild() {

@@ -44,6 +44,7 @@ record ServerReport(String name, int version, Raft raft, Optional<Details> detai
      * @param notReady the failing checks of {@code /readyz}; empty if it is ready
      * @param health empty from an older server
      * @param lastRepair the start of its last self-repair
+     * @param capacity empty from an older server
      */
     record Details(
             String release,
@@ -55,7 +56,8 @@ record ServerReport(String name, int version, Raft raft, Optional<Details> detai
             Backups backups,
             WriteRates writes,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<HealthFindings> health,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> lastRepair) {}
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> lastRepair,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Capacity.Report> capacity) {}
 
     /**
      * @param scheduler whether it runs the built-in scheduler

@@ -64,7 +64,8 @@ final class TestView {
                             backups,
                             writes,
                             health,
-                            lastRepair);
+                            lastRepair,
+                            Optional.empty());
             return new ServerReport(
                     name,
                     version,

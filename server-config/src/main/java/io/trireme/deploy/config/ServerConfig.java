@@ -4,6 +4,7 @@ import io.trireme.api.kinds.catalog.FeatureGate;
 import io.trireme.api.names.IpRange;
 import io.trireme.controllers.NetworkConfig;
 import io.trireme.election.ElectionConfig;
+import io.trireme.serving.ClientLimits;
 
 import java.math.BigInteger;
 import java.net.StandardProtocolFamily;
@@ -90,9 +91,6 @@ public record ServerConfig(
 
     /** The server's own components and its peers need connections too. */
     private static final int CONNECTIONS_LOWEST = 100;
-
-    /** Kubernetes' largest clusters have 5,000 nodes, which one server may have to serve. */
-    private static final int CONNECTIONS_USUAL = 8192;
 
     private static final int CONNECTIONS_HIGHEST = 1_000_000;
 
@@ -384,9 +382,9 @@ public record ServerConfig(
                         settings.flag("join"),
                         bind,
                         settings.findAddress("api-advertise").orElse(bind),
-                        settings.number(
+                        settings.numberByMachine(
                                 "api-connections-max",
-                                CONNECTIONS_USUAL,
+                                ClientLimits.OF_THIS_PROCESS.connections(),
                                 CONNECTIONS_LOWEST,
                                 CONNECTIONS_HIGHEST),
                         SpaceSettings.load(settings),

@@ -252,6 +252,16 @@ public final class Settings {
         return noted(key, value, preset, String::valueOf);
     }
 
+    /**
+     * Like {@link #number}, with a default that depends on the machine. That is not reported, so a
+     * configured value compares equal on all servers.
+     */
+    int numberByMachine(String key, int preset, int min, int max) {
+        int value = number(key, preset, min, max);
+        presets.remove(key);
+        return value;
+    }
+
     /** A number such as {@code 0.1}. */
     public double decimal(String key, double preset, double min, double max) {
         presets.put(key, String.valueOf(preset));

@@ -10,6 +10,7 @@ import io.trireme.controllers.NetworkConfig;
 import io.trireme.controllers.horizontalpodautoscaler.AutoscalerConfig;
 import io.trireme.controllers.nodelifecycle.NodeLifecycleConfig;
 import io.trireme.controllers.podgc.PodGcConfig;
+import io.trireme.serving.ClientLimits;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,7 +106,7 @@ final class ServerConfigTest {
 
     @Test
     void connectionsHaveALimitThatMayBeChanged() throws IOException {
-        assertEquals(8192, load(GOOD).apiConnectionsMax());
+        assertEquals(ClientLimits.OF_THIS_PROCESS.connections(), load(GOOD).apiConnectionsMax());
         assertEquals(20_000, load(GOOD, "--api-connections-max=20000").apiConnectionsMax());
         assertTrue(
                 refusal(GOOD, "--api-connections-max=0")

@@ -59,6 +59,7 @@ import io.trireme.deploy.scheduling.FailoverSurvey;
 import io.trireme.deploy.scheduling.NodeLossExplainer;
 import io.trireme.deploy.scheduling.NodeLossSurvey;
 import io.trireme.deploy.settings.SettingsAdoptedException;
+import io.trireme.deploy.status.Capacity;
 import io.trireme.deploy.status.ClusterMonitor;
 import io.trireme.deploy.status.ClusterRoutes;
 import io.trireme.deploy.status.ElectedLeases;
@@ -328,6 +329,8 @@ public final class Server implements AutoCloseable {
                                         random),
                                 operations.rotation().beforeFiles(new ConsolePage()::find),
                                 positions::check));
+        monitor.add(
+                new Capacity(new CapacityMeter(config, api, resources.reader(), metrics)::read));
         api.observeCertificates(operations.rotation()::sawCertificate);
         system.complete(client(api, "system:serviceaccount:kube-system:node-controller"));
         admin.complete(new ApiClient(new LoopbackTransport(api.handler(), OperationWiring.USER)));

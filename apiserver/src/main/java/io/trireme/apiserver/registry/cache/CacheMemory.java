@@ -61,6 +61,11 @@ public final class CacheMemory {
         return costBytes;
     }
 
+    /** The factor of a resource's history: one for each 4 GiB of the heap. */
+    int historyScale() {
+        return Math.max(1, (int) (heapBytes >> 32));
+    }
+
     public long costBytesMax() {
         return heapBytes / 5 * 2;
     }

@@ -23,6 +23,15 @@ final class EventRing {
     private long bytes;
     private Revision horizon = Revision.ZERO;
 
+    private final int scale;
+
+    /**
+     * @param scale the factor of both limits
+     */
+    EventRing(int scale) {
+        this.scale = scale;
+    }
+
     /** The number that the next event gets. */
     long end() {
         return end;
@@ -40,7 +49,8 @@ final class EventRing {
 
     void append(CacheEvent event) {
         bytes += event.sizeBytes();
-        while (end - begin == EVENTS_MAX || (bytes > BYTES_MAX && end > begin)) {
+        while (end - begin == (long) scale * EVENTS_MAX
+                || (bytes > scale * BYTES_MAX && end > begin)) {
             dropOldest();
         }
 

@@ -39,7 +39,7 @@ public final class WatchCache {
     private volatile Snapshot present;
 
     // Guarded by lock.
-    private final EventRing events = new EventRing();
+    private final EventRing events;
     private final Waiters waiters = new Waiters();
     private boolean closed;
 
@@ -68,6 +68,7 @@ public final class WatchCache {
         this.resource = resource;
         this.indexer = indexer;
         this.memory = memory;
+        events = new EventRing(memory.historyScale());
         present = Snapshot.empty(indexer.groupField());
     }
 
@@ -155,7 +156,7 @@ public final class WatchCache {
                 return Optional.empty();
             }
             past = present;
-            later = events.from(events.firstAfter(revision), EventRing.EVENTS_MAX);
+            later = events.from(events.firstAfter(revision), Integer.MAX_VALUE);
         }
         for (var event : later.reversed()) {
             past =

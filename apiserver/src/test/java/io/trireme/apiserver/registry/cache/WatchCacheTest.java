@@ -373,4 +373,19 @@ final class WatchCacheTest {
         assertEquals(1, reduced.waiting());
         assertEquals(history, reduced.eventBytes());
     }
+
+    @Test
+    void largerHeapKeepsALongerHistory() {
+        var large =
+                new WatchCache(
+                        cache.resource(),
+                        new Indexer(),
+                        new CacheMemory(new InMemoryStore(), 8L << 30));
+        for (int i = 1; i <= 2 * EventRing.EVENTS_MAX + 1; i++) {
+            put(large, i, "a/x" + i);
+        }
+
+        assertEquals(new Revision(1), large.horizon());
+        assertEquals(List.of("a/x1 1"), shown(large.at(new Revision(1)).orElseThrow().objects()));
+    }
 }
