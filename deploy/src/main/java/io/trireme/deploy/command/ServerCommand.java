@@ -90,7 +90,7 @@ public final class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        CarrierThreads.raiseToMinimum();
+        CarrierThreads.adaptToLoad();
         var loaded = load();
         var config = loaded.config();
         requireResolvable("api-bind", config.apiBind());

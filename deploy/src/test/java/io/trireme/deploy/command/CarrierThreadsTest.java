@@ -1,6 +1,6 @@
 package io.trireme.deploy.command;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.awaitility.Awaitility.await;
 
 import jdk.management.VirtualThreadSchedulerMXBean;
 
@@ -9,23 +9,27 @@ import org.junit.jupiter.api.Test;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 class CarrierThreadsTest {
     private volatile boolean done;
 
     @Test
-    void computationsOnTwoCoresDoNotWaitForEachOther() throws Exception {
+    void sparesServeWhileComputationsHoldTheCarriersAndLeaveAfterwards() throws Exception {
         var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
         int before = scheduler.getParallelism();
         scheduler.setParallelism(2);
         try {
-            CarrierThreads.raiseToMinimum();
-
-            for (int i = 0; i < 5; i++) {
-                var started = new CountDownLatch(1);
+            var carriers = new CarrierThreads(scheduler);
+            var started = new CountDownLatch(4);
+            for (int i = 0; i < 4; i++) {
                 Thread.ofVirtual().start(() -> compute(started));
-                assertTrue(started.await(1, TimeUnit.MINUTES), "computation " + i);
             }
+            checkUntil(carriers, () -> started.getCount() == 0);
+
+            done = true;
+
+            checkUntil(carriers, () -> scheduler.getParallelism() == 2);
         } finally {
             done = true;
             scheduler.setParallelism(before);
@@ -37,5 +41,14 @@ class CarrierThreadsTest {
         while (!done) {
             Thread.onSpinWait();
         }
+    }
+
+    private static void checkUntil(CarrierThreads carriers, BooleanSupplier condition) {
+        await().atMost(1, TimeUnit.MINUTES)
+                .until(
+                        () -> {
+                            carriers.check();
+                            return condition.getAsBoolean();
+                        });
     }
 }
