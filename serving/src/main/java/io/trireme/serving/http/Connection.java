@@ -21,8 +21,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private ChannelHandlerContext context;
     private int requests;
 
-    /** Runs while the connection is open and has no request. */
+    /** Keeps running during requests, so that they need not set and cancel a timer each. */
     private LoopDeadline idleDeadline;
+
+    private boolean flushPending;
 
     Connection(Peer peer, DeadPeerDetection lifeSigns, Duration idleMax) {
         this.peer = peer;
@@ -46,7 +48,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     void requestBegins() {
         requests++;
-        idleEnded();
     }
 
     void requestEnded() {
@@ -58,26 +59,45 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return requests == 0;
     }
 
+    /**
+     * Flushes after the loop's queued tasks, so that their responses share a TLS record and a
+     * system call.
+     */
+    void flushSoon() {
+        if (!flushPending) {
+            flushPending = true;
+            context.executor().execute(this::flush);
+        }
+    }
+
+    private void flush() {
+        flushPending = false;
+        context.flush();
+    }
+
     private void idleBegins() {
-        if (idle() && context.channel().isActive()) {
-            idleDeadline = LoopDeadline.start(context.executor(), idleMax, this::close);
+        if (!idle() || !context.channel().isActive()) {
+            return;
+        }
+        if (idleDeadline == null) {
+            idleDeadline = LoopDeadline.start(context.executor(), idleMax, this::closeIfIdle);
+        } else {
+            idleDeadline.renew();
         }
     }
 
-    private void idleEnded() {
-        if (idleDeadline != null) {
-            idleDeadline.cancel();
-            idleDeadline = null;
+    private void closeIfIdle() {
+        idleDeadline = null;
+        if (idle()) {
+            var _ = context.channel().close();
         }
-    }
-
-    private void close() {
-        var _ = context.channel().close();
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        idleEnded();
+        if (idleDeadline != null) {
+            idleDeadline.cancel();
+        }
         ctx.fireChannelInactive();
     }
 

@@ -189,6 +189,14 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
 
     private void dispatch(ChannelHandlerContext ctx) {
         var reply = new ReplyChannel(ctx.channel(), server.limits().stallMax());
+        if (!http1) {
+            // A task of its own for the end would wake the event loop a second time.
+            reply.endWholeReplyWith(
+                    () -> {
+                        connection.flushSoon();
+                        ended(ctx, true);
+                    });
+        }
         dispatch(ctx, reply, Optional.empty());
     }
 
@@ -274,7 +282,9 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
             server.bodyBudget().release(whole.reservedBytes());
             server.exchanges().ended(reply);
             boolean goOn = sent && goesOn[0] && !reply.isConnectionRetired();
-            ctx.executor().execute(() -> ended(ctx, goOn));
+            if (!reply.endsOnLoop()) {
+                ctx.executor().execute(() -> ended(ctx, goOn));
+            }
         }
     }
 

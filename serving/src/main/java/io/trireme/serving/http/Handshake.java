@@ -14,6 +14,7 @@ import io.netty.handler.codec.http2.Http2StreamFrameToHttpObjectCodec;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ApplicationProtocolNegotiationHandler;
 import io.netty.handler.ssl.SslContext;
+import io.netty.util.AsciiString;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +35,9 @@ final class Handshake extends ApplicationProtocolNegotiationHandler {
     private static final int RESETS_MAX = 1000;
 
     private static final int RESET_WINDOW_SECONDS = 30;
+
+    /** Its value never repeats, and would push those that do out of the HPACK table. */
+    private static final AsciiString AUDIT_ID = AsciiString.cached("audit-id");
 
     private final HttpServerParts parts;
     private final Counter failures;
@@ -121,6 +125,7 @@ final class Handshake extends ApplicationProtocolNegotiationHandler {
         var frames =
                 Http2FrameCodecBuilder.forServer()
                         .initialSettings(settings)
+                        .headerSensitivityDetector((name, _) -> AUDIT_ID.contentEquals(name))
                         .gracefulShutdownTimeoutMillis(parts.limits().drainMax().toMillis())
                         .decoderEnforceMaxRstFramesPerWindow(RESETS_MAX, RESET_WINDOW_SECONDS)
                         .encoderEnforceMaxRstFramesPerWindow(RESETS_MAX, RESET_WINDOW_SECONDS)

@@ -16,6 +16,7 @@ final class LoopDeadline {
     private final PauseAwareTimeout patience;
     private final Runnable action;
     private ScheduledFuture<?> timer;
+    private boolean renewed;
 
     private LoopDeadline(EventExecutor loop, Duration limit, Runnable action) {
         this.loop = loop;
@@ -34,11 +35,28 @@ final class LoopDeadline {
     }
 
     private void endStep() {
-        if (patience.isOverAfterStep()) {
-            timer = afterReading(loop, action);
+        if (renewed) {
+            renewed = false;
+            patience.renew();
+            awaitStep();
+        } else if (patience.isOverAfterStep()) {
+            timer = afterReading(loop, this::expire);
         } else {
             awaitStep();
         }
+    }
+
+    private void expire() {
+        if (renewed) {
+            endStep();
+        } else {
+            action.run();
+        }
+    }
+
+    /** Starts the limit again at the end of the current step. */
+    void renew() {
+        renewed = true;
     }
 
     /** Runs an action when the loop has read once more from all its connections. */

@@ -3,6 +3,7 @@ package io.trireme.serving.http;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
@@ -69,6 +70,10 @@ final class ReplyChannel {
     private CountDownLatch capacitySignal;
 
     private volatile boolean retired;
+
+    // Used by the request's thread.
+    private Runnable wholeReplyEnd;
+    private boolean endsOnLoop;
 
     ReplyChannel(Channel channel, Duration stallMax) {
         this.channel = channel;
@@ -166,9 +171,28 @@ final class ReplyChannel {
                         Unpooled.wrappedBuffer(body),
                         head.headers(),
                         EmptyHttpHeaders.INSTANCE);
-        var _ =
-                channel.writeAndFlush(whole)
-                        .addListener(done -> release(body.length, done.isSuccess()));
+        ChannelFutureListener written = done -> release(body.length, done.isSuccess());
+        if (wholeReplyEnd == null) {
+            var _ = channel.writeAndFlush(whole).addListener(written);
+            return;
+        }
+        endsOnLoop = true;
+        channel.eventLoop()
+                .execute(
+                        () -> {
+                            var _ = channel.write(whole).addListener(written);
+                            wholeReplyEnd.run();
+                        });
+    }
+
+    /** Makes {@link #finishWith} run an action on the event loop, in place of its flush. */
+    void endWholeReplyWith(Runnable action) {
+        wholeReplyEnd = action;
+    }
+
+    /** Whether the action of {@link #endWholeReplyWith} was handed to the event loop. */
+    boolean endsOnLoop() {
+        return endsOnLoop;
     }
 
     /** Says goodbye over a WebSocket; the channel must not be used afterwards. */

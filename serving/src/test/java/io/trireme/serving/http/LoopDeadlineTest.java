@@ -94,4 +94,18 @@ final class LoopDeadlineTest {
         run(1);
         assertFalse(channel.isOpen());
     }
+
+    @Test
+    void shortRequestRenewsTheIdleTime() {
+        var connection = connect();
+        run(59);
+
+        connection.requestBegins();
+        connection.requestEnded();
+
+        run(60);
+        assertTrue(channel.isOpen());
+        run(6);
+        assertFalse(channel.isOpen());
+    }
 }
