@@ -31,6 +31,12 @@ record ManagerEntry(Id id, String apiVersion, String time, FieldSet fields) {
      */
     record Id(String manager, String operation, String apiVersion, String subresource)
             implements Comparable<Id> {
+        private static final Comparator<Id> ID_ORDER =
+                Comparator.comparing(Id::manager)
+                        .thenComparing(Id::operation)
+                        .thenComparing(Id::apiVersion)
+                        .thenComparing(Id::subresource);
+
         static Id applier(String manager, String subresource) {
             return new Id(manager, APPLY, "", subresource);
         }
@@ -54,11 +60,7 @@ record ManagerEntry(Id id, String apiVersion, String time, FieldSet fields) {
 
         @Override
         public int compareTo(Id other) {
-            return Comparator.comparing(Id::manager)
-                    .thenComparing(Id::operation)
-                    .thenComparing(Id::apiVersion)
-                    .thenComparing(Id::subresource)
-                    .compare(this, other);
+            return ID_ORDER.compare(this, other);
         }
     }
 

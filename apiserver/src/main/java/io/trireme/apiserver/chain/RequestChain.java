@@ -22,9 +22,9 @@ import io.trireme.serving.ClientCertificates;
 import io.trireme.serving.http.RequestHandler;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -55,7 +55,11 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
     private final RequestDeadlines deadlines;
     private final RequestMetrics metrics;
     private final StatusReplies failures;
-    private final RandomGenerator random;
+
+    /**
+     * Guarded by itself. A client may choose its ID, so a secure generator would protect nothing.
+     */
+    private final SplittableRandom auditIds;
 
     /**
      * What the chain is made of.
@@ -105,7 +109,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         this.deadlines = new RequestDeadlines(parts.limits().requestMax());
         this.metrics = new RequestMetrics(parts.metrics());
         this.failures = parts.failures();
-        this.random = parts.random();
+        this.auditIds = new SplittableRandom(parts.random().nextLong());
     }
 
     /** Applies the default configuration until it is given another. */
@@ -275,11 +279,12 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
                 .orElseGet(this::randomId);
     }
 
-    /** One call, because a SecureRandom takes its locks twice for each long. */
     private String randomId() {
-        var bytes = ByteBuffer.allocate(2 * Long.BYTES);
-        random.nextBytes(bytes.array());
-        return new UUID(bytes.getLong(), bytes.getLong()).toString();
+        UUID id;
+        synchronized (auditIds) {
+            id = new UUID(auditIds.nextLong(), auditIds.nextLong());
+        }
+        return id.toString();
     }
 
     /** A watch's reply begins within the deadline; what is passed on has none. */

@@ -6,6 +6,8 @@ import io.trireme.apiserver.metrics.LabelledMetrics;
 
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.DoubleConsumer;
 
 /** Counts and times requests under Kubernetes' names. */
 final class RequestMetrics {
@@ -21,6 +23,13 @@ final class RequestMetrics {
     /** Whatever their method is, Kubernetes counts requests for these as one verb. */
     private static final Set<String> CONNECTED = Set.of("attach", "exec", "portforward", "proxy");
 
+    private static final int CACHED_MAX = 2000;
+
+    private record Outcome(Labels labels, int code, boolean inSli) {}
+
+    private record Series(LongAdder total, DoubleConsumer seconds) {}
+
+    private final Map<Outcome, Series> cached = new ConcurrentHashMap<>();
     private final LabelledMetrics.Counter total;
     private final LabelledMetrics.Histogram duration;
     private final LabelledMetrics.Histogram sliDuration;
@@ -79,38 +88,54 @@ final class RequestMetrics {
     }
 
     void done(ApiRequest request, RequestInfo info, boolean known, int code, long nanos) {
-        var what = labels(request, info, known);
-        total.increment(
-                what.verb,
-                what.dryRun,
-                what.group,
-                what.version,
-                what.resource,
-                what.subresource,
-                what.scope,
-                "apiserver",
-                Integer.toString(code));
-        duration.observe(
-                (double) nanos / 1e9,
-                what.verb,
-                what.dryRun,
-                what.group,
-                what.version,
-                what.resource,
-                what.subresource,
-                what.scope,
-                "apiserver");
-        if (known && !info.longRunning()) {
-            sliDuration.observe(
-                    (double) nanos / 1e9,
-                    what.verb,
-                    what.group,
-                    what.version,
-                    what.resource,
-                    what.subresource,
-                    what.scope,
-                    "apiserver");
+        var outcome = new Outcome(labels(request, info, known), code, known && !info.longRunning());
+        var series = cached.get(outcome);
+        if (series == null) {
+            series = seriesOf(outcome);
+            if (cached.size() < CACHED_MAX) {
+                cached.put(outcome, series);
+            }
         }
+        series.total.increment();
+        series.seconds.accept((double) nanos / 1e9);
+    }
+
+    private Series seriesOf(Outcome outcome) {
+        var what = outcome.labels;
+        var seconds =
+                duration.of(
+                        what.verb,
+                        what.dryRun,
+                        what.group,
+                        what.version,
+                        what.resource,
+                        what.subresource,
+                        what.scope,
+                        "apiserver");
+        if (outcome.inSli) {
+            seconds =
+                    seconds.andThen(
+                            sliDuration.of(
+                                    what.verb,
+                                    what.group,
+                                    what.version,
+                                    what.resource,
+                                    what.subresource,
+                                    what.scope,
+                                    "apiserver"));
+        }
+        return new Series(
+                total.of(
+                        what.verb,
+                        what.dryRun,
+                        what.group,
+                        what.version,
+                        what.resource,
+                        what.subresource,
+                        what.scope,
+                        "apiserver",
+                        Integer.toString(outcome.code)),
+                seconds);
     }
 
     void watching(ApiRequest request, RequestInfo info, boolean known, int change) {
@@ -163,7 +188,8 @@ final class RequestMetrics {
             return "WATCH";
         }
         return switch (info.verb()) {
-            case "get", "list", "deletecollection", "delete", "head", "options" ->
+            case "get" -> "GET";
+            case "list", "deletecollection", "delete", "head", "options" ->
                     info.verb().toUpperCase(Locale.ROOT);
             case "create", "post" -> "POST";
             case "update", "put" -> "PUT";

@@ -6,6 +6,8 @@ import io.trireme.apiserver.metrics.LabelledMetrics.Gauge;
 import io.trireme.apiserver.metrics.LabelledMetrics.Histogram;
 
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.DoubleConsumer;
 
 /** The {@code apiserver_flowcontrol_*} metrics, with Kubernetes' names and labels. */
 final class FlowMetrics {
@@ -111,6 +113,13 @@ final class FlowMetrics {
         return new Schema(schema.name(), level);
     }
 
+    /** The series that every dispatched request updates. */
+    private record Series(
+            LongAdder dispatched,
+            DoubleConsumer waitDuration,
+            DoubleConsumer seats,
+            DoubleConsumer execution) {}
+
     /** The metrics of one flow schema. */
     final class Schema {
         private final String schema;
@@ -118,6 +127,9 @@ final class FlowMetrics {
         private final String arrivalRejection;
         private final AtomicLong runningRequests;
         private final AtomicLong runningSeats;
+
+        /** Null until the first request, so that an unused schema has no histograms. */
+        private volatile Series series;
 
         private Schema(String schema, LevelConfig config) {
             this.schema = schema;
@@ -153,15 +165,23 @@ final class FlowMetrics {
         }
 
         void dispatched(int seats, long waitedNanos) {
-            dispatched.increment(schema, level);
-            waitDuration.observe((double) waitedNanos / 1e9, "true", schema, level);
-            estimatedSeats.observe(seats, schema, level);
+            if (series == null) {
+                series =
+                        new Series(
+                                dispatched.of(schema, level),
+                                waitDuration.of("true", schema, level),
+                                estimatedSeats.of(schema, level),
+                                execution.of(schema, level));
+            }
+            series.dispatched.increment();
+            series.waitDuration.accept((double) waitedNanos / 1e9);
+            series.seats.accept(seats);
             runningRequests.incrementAndGet();
             runningSeats.addAndGet(seats);
         }
 
         void finished(int seats, long nanos) {
-            execution.observe((double) nanos / 1e9, schema, level);
+            series.execution.accept((double) nanos / 1e9);
             runningRequests.decrementAndGet();
             runningSeats.addAndGet(-seats);
         }

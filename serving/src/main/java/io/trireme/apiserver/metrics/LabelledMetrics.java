@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.DoubleConsumer;
 
 /** The labelled metrics of one server. */
 public final class LabelledMetrics implements MetricSource {
@@ -59,6 +60,11 @@ public final class LabelledMetrics implements MetricSource {
             family.child(values).increment();
         }
 
+        /** The count for fixed labels, for a caller that updates it often. */
+        public LongAdder of(String... values) {
+            return family.child(values);
+        }
+
         public void add(long count, String... values) {
             family.child(values).add(count);
         }
@@ -102,6 +108,11 @@ public final class LabelledMetrics implements MetricSource {
 
         private Histogram(Family<Buckets> family) {
             this.family = family;
+        }
+
+        /** The observer for fixed labels, for a caller that uses it often. */
+        public DoubleConsumer of(String... values) {
+            return family.child(values)::observe;
         }
 
         public void observe(double value, String... values) {

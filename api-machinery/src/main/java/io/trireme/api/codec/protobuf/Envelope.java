@@ -2,6 +2,7 @@ package io.trireme.api.codec.protobuf;
 
 import static java.util.Objects.requireNonNull;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
@@ -17,6 +18,8 @@ public record Envelope(String apiVersion, String kind, byte[] content) {
     private static final int CONTENT_TYPE = 4;
     private static final int API_VERSION = 1;
     private static final int KIND = 2;
+    private static final int FRAMING_BYTES = 64;
+    private static final byte[] TAIL = tail();
 
     public Envelope {
         requireNonNull(apiVersion, "apiVersion");
@@ -79,16 +82,17 @@ public record Envelope(String apiVersion, String kind, byte[] content) {
 
     /** The whole body. */
     public byte[] seal() {
-        var out = new WireWriter();
-        writeTail(out);
-        out.bytesField(RAW, content);
-        writeHead(out, apiVersion, kind);
-        return out.toByteArray();
+        byte[] head = head(apiVersion, kind, content.length);
+        return ByteBuffer.allocate(head.length + content.length + TAIL.length)
+                .put(head)
+                .put(content)
+                .put(TAIL)
+                .array();
     }
 
     /** What stands before content that is sent in pieces. */
     public static byte[] head(String apiVersion, String kind, long contentBytes) {
-        var out = new WireWriter();
+        var out = new WireWriter(FRAMING_BYTES);
         out.varint(contentBytes);
         out.tag(RAW, WireReader.BYTES);
         writeHead(out, apiVersion, kind);
@@ -97,14 +101,10 @@ public record Envelope(String apiVersion, String kind, byte[] content) {
 
     /** What stands after content that is sent in pieces. */
     public static byte[] tail() {
-        var out = new WireWriter();
-        writeTail(out);
-        return out.toByteArray();
-    }
-
-    private static void writeTail(WireWriter out) {
+        var out = new WireWriter(FRAMING_BYTES);
         out.stringField(CONTENT_TYPE, "");
         out.stringField(CONTENT_ENCODING, "");
+        return out.toByteArray();
     }
 
     private static void writeHead(WireWriter out, String apiVersion, String kind) {

@@ -11,8 +11,17 @@ import java.util.Arrays;
 final class WireWriter {
     private static final int FIRST_BYTES = 4096;
 
-    private byte[] bytes = new byte[FIRST_BYTES];
-    private int start = bytes.length;
+    private byte[] bytes;
+    private int start;
+
+    WireWriter() {
+        this(FIRST_BYTES);
+    }
+
+    WireWriter(int firstBytes) {
+        bytes = new byte[firstBytes];
+        start = firstBytes;
+    }
 
     int size() {
         return bytes.length - start;

@@ -44,7 +44,8 @@ public final class ObjectStorage {
 
     /** Linearizable. */
     public Optional<StoredObject> read(Bytes key) {
-        return read(KeyRange.single(key)).stream().findFirst();
+        var found = read(KeyRange.single(key));
+        return found.isEmpty() ? Optional.empty() : Optional.of(found.getFirst());
     }
 
     /** All of a range that holds few; linearizable. */
