@@ -5,7 +5,9 @@ import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.metrics.LabelledMetrics;
 
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.DoubleConsumer;
 
