@@ -19,11 +19,16 @@ record ArchivedChange(ChangeHistory.Change change, long leaseSeconds) {
 
     /** Writes all of an entry but its key. */
     static void writeEntry(ByteWriter out, KeyValue entry) {
+        writeNumbers(out, entry);
+        out.writeBytes(entry.value());
+    }
+
+    /** Writes what precedes an entry's value. */
+    static void writeNumbers(ByteWriter out, KeyValue entry) {
         out.writeSize(entry.created().value())
                 .writeSize(entry.modified().value())
                 .writeSize(entry.version())
-                .writeLong(entry.lease().value())
-                .writeBytes(entry.value());
+                .writeLong(entry.lease().value());
     }
 
     static KeyValue readEntry(ByteReader in, Bytes key) {

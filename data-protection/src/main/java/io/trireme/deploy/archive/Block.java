@@ -2,16 +2,13 @@ package io.trireme.deploy.archive;
 
 import io.trireme.store.Bytes;
 import io.trireme.store.core.ByteReader;
-import io.trireme.store.core.ByteWriter;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import java.util.zip.DataFormatException;
-import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
 /**
@@ -35,7 +32,7 @@ record Block(long after, long last, Instant time, int count, Part keys, Part val
         }
 
         boolean matches(byte[] stored) {
-            return crc(stored, stored.length) == checksum;
+            return crc(ByteBuffer.wrap(stored)) == checksum;
         }
 
         /** Empty if the bytes are not this part. */
@@ -70,60 +67,29 @@ record Block(long after, long last, Instant time, int count, Part keys, Part val
                         in.getInt(),
                         Part.read(in),
                         Part.read(in));
-        return in.getInt() == crc(header, HEADER_BYTES - Integer.BYTES)
+        return in.getInt() == crc(in.slice(0, HEADER_BYTES - Integer.BYTES))
                         && block.keys.isPossible()
                         && block.values.isPossible()
                 ? Optional.of(block)
                 : Optional.empty();
     }
 
-    /** Returns a whole block. */
-    static byte[] encode(long after, long last, Instant time, List<ArchivedChange> changes) {
-        var keys = new ByteWriter(64 * changes.size());
-        var values = new ByteWriter(1024 * changes.size());
-        for (ArchivedChange archived : changes) {
-            ChangeHistory.Change change = archived.change();
-            keys.writeBytes(change.key())
-                    .writeSize(archived.revision() - after)
-                    .writeSize(time.toEpochMilli() - change.time().toEpochMilli());
-            values.writeByte(change.entry().isPresent() ? 1 : 0).writeSize(archived.leaseSeconds());
-            change.entry().ifPresent(entry -> ArchivedChange.writeEntry(values, entry));
-        }
-        var header =
+    byte[] header() {
+        var out =
                 ByteBuffer.allocate(HEADER_BYTES)
                         .putLong(after)
                         .putLong(last)
                         .putLong(time.toEpochMilli())
-                        .putInt(changes.size());
-        byte[] storedKeys = deflate(keys.toBytes(), header);
-        byte[] storedValues = deflate(values.toBytes(), header);
-        header.putInt(crc(header.array(), header.position()));
-        return ByteBuffer.allocate(HEADER_BYTES + storedKeys.length + storedValues.length)
-                .put(header.array())
-                .put(storedKeys)
-                .put(storedValues)
-                .array();
-    }
-
-    /** Compresses a part, and adds its description to the header. */
-    private static byte[] deflate(Bytes plain, ByteBuffer header) {
-        var out = new ByteArrayOutputStream();
-        try (var deflater = new Deflater(Deflater.BEST_SPEED)) {
-            deflater.setInput(plain.array());
-            deflater.finish();
-            byte[] buffer = new byte[16 << 10];
-            while (!deflater.finished()) {
-                out.write(buffer, 0, deflater.deflate(buffer));
-            }
+                        .putInt(count);
+        for (Part part : List.of(keys, values)) {
+            out.putInt(part.sizeBytes).putInt(part.plainBytes).putInt(part.checksum);
         }
-        byte[] stored = out.toByteArray();
-        header.putInt(stored.length).putInt(plain.sizeBytes()).putInt(crc(stored, stored.length));
-        return stored;
+        return out.putInt(crc(out.slice(0, out.position()))).array();
     }
 
-    private static int crc(byte[] bytes, int length) {
+    static int crc(ByteBuffer bytes) {
         var crc = new CRC32C();
-        crc.update(bytes, 0, length);
+        crc.update(bytes);
         return (int) crc.getValue();
     }
 }

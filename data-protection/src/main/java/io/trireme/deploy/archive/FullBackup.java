@@ -16,9 +16,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.zip.Deflater;
-import java.util.zip.DeflaterOutputStream;
 import java.util.zip.Inflater;
 import java.util.zip.InflaterInputStream;
 import java.util.zip.ZipException;
@@ -42,10 +41,21 @@ final class FullBackup {
     static void write(Backup backup, OutputStream out) throws IOException {
         out.write(HEADER);
         new DataOutputStream(out).writeLong(backup.sizeBytes());
-        try (var deflater = new Deflater(Deflater.BEST_SPEED)) {
-            var compressed = new DeflaterOutputStream(out, deflater, BUFFER_BYTES);
-            backup.content().transferTo(compressed);
-            compressed.finish();
+        try (var deflater = new SelectiveDeflater(out)) {
+            InputStream in = backup.content();
+            byte[] buffer = new byte[BUFFER_BYTES];
+            for (int count; (count = in.readNBytes(buffer, 0, buffer.length)) > 0; ) {
+                deflater.write(buffer, count);
+            }
+            deflater.finish();
+        }
+    }
+
+    /** The uncompressed size that a file states, unverified. */
+    static long plainBytes(Path file) throws IOException {
+        try (var in = new DataInputStream(Files.newInputStream(file))) {
+            in.skipNBytes(HEADER.length);
+            return in.readLong();
         }
     }
 

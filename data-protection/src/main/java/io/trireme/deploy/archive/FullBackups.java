@@ -75,7 +75,27 @@ final class FullBackups {
                         .sum();
         return times.olderThan(interval).test(full)
                 || times.findStepBack(full.last()).isPresent()
-                || changedBytes > settings.sizeBytesMax() / CHAINS;
+                || isLong(full, changedBytes);
+    }
+
+    /**
+     * Changes that have only grown the store do not count, until the chain nears the size limit: a
+     * new full backup would copy them all again, and save neither space nor time in a restore.
+     */
+    private boolean isLong(ArchiveFile full, long changedBytes) {
+        long share = settings.sizeBytesMax() / CHAINS;
+        return changedBytes > share
+                && (full.sizeBytes() + changedBytes > settings.sizeBytesMax() - share
+                        || changedBytes - growthSince(full) > share);
+    }
+
+    private long growthSince(ArchiveFile full) {
+        try {
+            return store.space().inUseBytes() - FullBackup.plainBytes(files.path(full));
+        } catch (IOException _) {
+            // A new full backup then replaces the unreadable one.
+            return 0;
+        }
     }
 
     /** Runs between the writing of a full backup and its entry into the catalog. */

@@ -6,6 +6,7 @@ import io.trireme.deploy.pki.PrivateFolder;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -28,6 +29,7 @@ final class LocalArchive {
     private final Path directory;
     private final long segmentBytes;
     private final ReentrantLock lock = new ReentrantLock();
+    private final BlockEncoder encoder = new BlockEncoder();
     private volatile Catalog catalog = Catalog.EMPTY;
 
     // Guarded by the lock. A stream, since an interrupt of any caller would close a channel.
@@ -104,10 +106,13 @@ final class LocalArchive {
         return whole;
     }
 
-    /** Appends the changes of the revisions above {@code after}, up to {@code last}. */
+    /**
+     * Appends the changes of the revisions above {@code after}, up to {@code last}. One thread at a
+     * time.
+     */
     void append(long after, long last, Instant time, List<ArchivedChange> changes)
             throws IOException {
-        byte[] block = Block.encode(after, last, time, changes);
+        ByteBuffer block = encoder.encode(after, last, time, changes);
         lock.lock();
         try {
             boolean jumped = markJump(time);
@@ -130,7 +135,8 @@ final class LocalArchive {
                 out = new FileOutputStream(path(open).toFile());
                 out.write(SegmentReader.HEADER.array());
             }
-            out.write(block);
+            int start = block.arrayOffset();
+            out.write(block.array(), start, block.limit());
             if (syncPause.isOver()) {
                 out.getFD().sync();
                 syncPause.restart();
@@ -141,7 +147,7 @@ final class LocalArchive {
                             open.after(),
                             last,
                             time,
-                            open.sizeBytes() + block.length);
+                            open.sizeBytes() + block.limit());
             catalog = catalog.without(open::equals).with(grown);
             open = grown;
         } finally {

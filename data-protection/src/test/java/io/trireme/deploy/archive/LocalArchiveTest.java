@@ -1,7 +1,9 @@
 package io.trireme.deploy.archive;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.deploy.encryption.Rotations;
 import io.trireme.deploy.pki.EncryptionKey;
@@ -21,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -260,6 +263,51 @@ final class LocalArchiveTest {
                                             .first()
                                             .isAfter(Revision.INITIAL)
                                     && server.archive.status().sizeBytes() <= 1 << 20);
+        }
+    }
+
+    @Test
+    void growthAloneNeedsNoFullBackupUntilTheLimitIsNear() throws IOException {
+        try (var server = new TestArchive(directory, "--archive-max-bytes=1048576").start()) {
+            server.stop();
+            var files = new LocalArchive(server.directory(), 1 << 20);
+            files.recover();
+            var fulls =
+                    new FullBackups(
+                            server.config,
+                            server.store,
+                            files,
+                            server.clock,
+                            _ -> server.freeBytes);
+            for (int i = 1; i <= 8; i++) {
+                assertFalse(fulls.isDue());
+                archiveNewKey(server, files, i);
+            }
+            assertTrue(fulls.isDue());
+            files.close();
+        }
+    }
+
+    /** Adds 100,000 random bytes, and reads them back. */
+    private static void archiveNewKey(TestArchive server, LocalArchive files, int number)
+            throws IOException {
+        byte[] value = new byte[100_000];
+        new Random(number).nextBytes(value);
+        Bytes key = Bytes.utf8("/k" + number);
+        Revision revision = server.store.commit(Transaction.put(key, Bytes.wrap(value))).revision();
+        Instant time = Instant.ofEpochMilli(server.clock.millis());
+        var entry = server.stored(KeyRange.single(key), revision).stream().findFirst();
+        var changes =
+                List.of(
+                        new ArchivedChange(
+                                new ChangeHistory.Change(key, revision, time, entry), 0));
+        files.append(files.catalog().lastRevision(), revision.value(), time, changes);
+        try (var reader = files.read(files.catalog().findLastSegment().orElseThrow())) {
+            var read = new ArrayList<ArchivedChange>();
+            while (reader.next()) {
+                read.addAll(reader.changes(KeyRange.single(key)));
+            }
+            assertEquals(changes, read);
         }
     }
 

@@ -39,13 +39,21 @@ final class PlainBlocks {
 
     private PlainBlocks() {}
 
+    static byte[] encode(long after, long last, Instant time, List<ArchivedChange> changes)
+            throws IOException {
+        ByteBuffer block = new BlockEncoder().encode(after, last, time, changes);
+        byte[] bytes = new byte[block.remaining()];
+        block.get(bytes);
+        return bytes;
+    }
+
     /** A put of the key {@code a} at revision 2, and its deletion at revision 3. */
     static byte[] sample() throws IOException {
         Bytes key = Bytes.utf8("a");
         var put = new KeyValue(key, key, new Revision(2), new Revision(2), 1, new LeaseId(7));
         var stored =
                 new ByteArrayInputStream(
-                        Block.encode(
+                        encode(
                                 1,
                                 3,
                                 Instant.EPOCH,

@@ -40,7 +40,7 @@ final class SegmentReaderTest {
     }
 
     @Test
-    void blockThatCompressesBestIsValid() {
+    void blockThatCompressesBestIsValid() throws IOException {
         var revision = new Revision(2);
         var zeros =
                 new KeyValue(Bytes.utf8("a"), Bytes.wrap(new byte[4 << 20]), revision, revision, 1);
@@ -49,7 +49,7 @@ final class SegmentReaderTest {
 
         assertTrue(
                 Block.parse(
-                                Block.encode(
+                                PlainBlocks.encode(
                                         1,
                                         2,
                                         Instant.EPOCH,

@@ -56,9 +56,9 @@ final class ReplyBuffer {
         appendLarge(
                 object,
                 () -> {
-                    var out = new ByteArrayOutputStream();
+                    var out = new SinkBuffer();
                     encoder.accept(out);
-                    return out.toByteArray();
+                    return out.finish();
                 });
     }
 

@@ -15,6 +15,13 @@ final class SinkBuffer extends ByteArrayOutputStream {
         reset();
     }
 
+    /**
+     * Ends its use and returns the bytes. A large last write fills the array, which saves a copy.
+     */
+    byte[] finish() {
+        return count == buf.length ? buf : toByteArray();
+    }
+
     /** Frees the array of an empty buffer if it has grown large. */
     void shrink() {
         if (count == 0 && buf.length > IDLE_BYTES_MAX) {
