@@ -59,7 +59,8 @@ final class SchedulingTerm implements AutoCloseable {
         for (Profile profile : config.policy().profiles()) {
             recorders.put(
                     profile.schedulerName(),
-                    ApiEventRecorder.open(client, profile.schedulerName(), "", clock, metrics));
+                    ApiEventRecorder.forConcurrentWrites(
+                            config.bindingsMax(), client, profile.schedulerName(), clock, metrics));
         }
         statuses = new PodStatusWriter(this, clock);
         bindings = new PodBindings(this, config.bindingsMax());

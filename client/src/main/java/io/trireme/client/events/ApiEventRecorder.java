@@ -60,7 +60,7 @@ public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
     private final AtomicLong lastNanos = new AtomicLong();
 
     /** Guarded by itself, as are starting a writer and shutting the writers down. */
-    private final EventBacklog<Pending> backlog = new EventBacklog<>(Pending::object);
+    private final EventBacklog<Pending> backlog;
 
     private final ExecutorService writers;
 
@@ -69,7 +69,9 @@ public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
             String component,
             String host,
             InstantSource clock,
-            MetricRegistry metrics) {
+            MetricRegistry metrics,
+            int writersMax) {
+        this.backlog = new EventBacklog<>(Pending::object, writersMax);
         this.events = client.resource(Event.class);
         this.component = requireNonNull(component, "component");
         this.host = requireNonNull(host, "host");
@@ -93,7 +95,21 @@ public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
             String host,
             InstantSource clock,
             MetricRegistry metrics) {
-        return new ApiEventRecorder(client, component, host, clock, metrics);
+        return new ApiEventRecorder(
+                client, component, host, clock, metrics, EventBacklog.WRITERS_MAX);
+    }
+
+    /**
+     * Creates a recorder for a component that records an Event for each of its many concurrent
+     * writes. Before its backlog is full, it writes twice as many Events at a time.
+     */
+    public static ApiEventRecorder forConcurrentWrites(
+            int writes,
+            ApiClient client,
+            String component,
+            InstantSource clock,
+            MetricRegistry metrics) {
+        return new ApiEventRecorder(client, component, "", clock, metrics, 2 * writes);
     }
 
     @Override

@@ -12,8 +12,9 @@ import java.util.function.Function;
  * The Events that wait to be written, and the number of their writers. Pure; the caller locks.
  *
  * <p>A short backlog has one writer, which leaves the server to the component's other calls. Each
- * {@value #WAITING_PER_WRITER} waiting Events add one. The Events of one object are written one at
- * a time, in order.
+ * {@value #WAITING_PER_WRITER} waiting Events add one, up to {@value #WRITERS_MAX}. A backlog that
+ * is half full gets as many as its owner allows. The Events of one object are written one at a
+ * time, in order.
  */
 final class EventBacklog<T> {
     static final int WAITING_MAX = 5000;
@@ -24,12 +25,14 @@ final class EventBacklog<T> {
     static final int WRITERS_MAX = 16;
 
     private final Function<T, String> objectOf;
+    private final int writersWhenHalfFull;
     private final ArrayDeque<T> waiting = new ArrayDeque<>();
     private final Map<String, Integer> waitingByObject = new HashMap<>();
     private final Set<String> objectsInFlight = new HashSet<>();
     private int writers;
 
-    EventBacklog(Function<T, String> objectOf) {
+    EventBacklog(Function<T, String> objectOf, int writersWhenHalfFull) {
+        this.writersWhenHalfFull = Math.max(WRITERS_MAX, writersWhenHalfFull);
         this.objectOf = objectOf;
     }
 
@@ -56,7 +59,9 @@ final class EventBacklog<T> {
     }
 
     private int writersAllowed() {
-        return Math.min(WRITERS_MAX, 1 + waiting.size() / WAITING_PER_WRITER);
+        return waiting.size() >= WAITING_MAX / 2
+                ? writersWhenHalfFull
+                : Math.min(WRITERS_MAX, 1 + waiting.size() / WAITING_PER_WRITER);
     }
 
     /**

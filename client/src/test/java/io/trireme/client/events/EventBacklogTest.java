@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Test;
 
 import java.util.Optional;
+import java.util.stream.Stream;
 
 class EventBacklogTest {
     /** An Event is "object/number". */
     private final EventBacklog<String> backlog =
-            new EventBacklog<>(event -> event.substring(0, event.indexOf('/')));
+            new EventBacklog<>(
+                    event -> event.substring(0, event.indexOf('/')), EventBacklog.WRITERS_MAX);
 
     /** Returns the number of writers that were added. */
     private int offerForEach(int from, int to) {
@@ -55,5 +57,32 @@ class EventBacklogTest {
         }
         assertEquals(Optional.empty(), backlog.take());
         assertEquals(1, offerForEach(0, 1));
+    }
+
+    @Test
+    void sustainedBindingsLoseEventsOnlyIfTheyOutnumberTheWriters() {
+        assertEquals(4_660, droppedBeside64Bindings(16));
+        assertEquals(0, droppedBeside64Bindings(128));
+    }
+
+    /** In each of 200 commits of the log, every binding and every writer finishes one write. */
+    private static int droppedBeside64Bindings(int writersWhenHalfFull) {
+        var events = new EventBacklog<Integer>(String::valueOf, writersWhenHalfFull);
+        int writers = 0;
+        int dropped = 0;
+        for (int commit = 0; commit < 200; commit++) {
+            for (int binding = 0; binding < 64; binding++) {
+                if (!events.offer(64 * commit + binding)) {
+                    dropped++;
+                } else if (events.addWriter()) {
+                    writers++;
+                }
+            }
+            var written =
+                    Stream.generate(events::take).limit(writers).flatMap(Optional::stream).toList();
+            written.forEach(events::finish);
+            writers = written.size();
+        }
+        return dropped;
     }
 }
