@@ -90,6 +90,18 @@ class ClockStepTest {
     }
 
     @Test
+    void newLeaderDoesNotAnnounceOldNodesAgain() {
+        cluster.server.add(TestObjects.node("silent"));
+        step.set(DAY);
+        try (var _ = cluster.openManager(config(1), clock)) {
+            // The Events of one object are written in order.
+            eventually(() -> assertFalse(shop.messages("NodeNotReady").isEmpty()));
+
+            assertEquals(List.of(), shop.messages("RegisteredNode"));
+        }
+    }
+
+    @Test
     void stepBackwardDelaysNothingOnNodes() {
         addNodes(2);
         try (var _ = cluster.openManager(config(2), clock)) {

@@ -62,6 +62,9 @@ public final class NodeLifecycleLoop {
      */
     private static final Duration FENCED_GRACE = Duration.ofSeconds(5);
 
+    /** An earlier leader has announced a node that is older. */
+    private static final Duration NEW_NODE_AGE_MAX = Duration.ofMinutes(1);
+
     private final ClusterCaches caches;
     private final NodeLifecycleConfig config;
     private final Optional<ReportedSilence> reported;
@@ -228,7 +231,7 @@ public final class NodeLifecycleLoop {
         String heartbeat = node.getMetadata().getUid() + " " + lease + " " + status;
         Sign before = signs.get(name);
         if (before == null) {
-            tell(node, "RegisteredNode", "Registered Node %s in Controller");
+            announceIfNew(node);
         } else if (before.heartbeat().equals(heartbeat)) {
             return before;
         } else {
@@ -244,6 +247,16 @@ public final class NodeLifecycleLoop {
         Integer seconds = lease.getLeaseDurationSeconds();
         return seconds != null
                 && config.fastGracePeriod().filter(fast -> seconds <= fast.toSeconds()).isPresent();
+    }
+
+    /** An Event for every node would be thousands of writes, just when a new leader is busiest. */
+    private void announceIfNew(Node node) {
+        Instant oldest = term.clock().instant().minus(NEW_NODE_AGE_MAX);
+        if (Timestamps.parse(node.getMetadata().getCreationTimestamp())
+                .filter(oldest::isAfter)
+                .isEmpty()) {
+            tell(node, "RegisteredNode", "Registered Node %s in Controller");
+        }
     }
 
     private void tell(Node node, String reason, String what) {
