@@ -20,6 +20,7 @@ import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,6 +51,7 @@ public final class HttpTransport implements ApiTransport {
     private final ServerChoice choice;
 
     private final HttpClient client;
+    private final Optional<SharedDial> dial;
 
     /** The open streams and the authority of each one's server; empty with only one server. */
     private final Map<LineStream, String> streams = new ConcurrentHashMap<>();
@@ -64,19 +66,29 @@ public final class HttpTransport implements ApiTransport {
      *     busy cluster need more.
      */
     public HttpTransport(HttpTransportConfig config, Duration patience) {
-        this(config, patience, task -> Thread.ofVirtual().name("http-client").start(task));
+        this(
+                config,
+                patience,
+                task -> Thread.ofVirtual().name("http-client").start(task),
+                Optional.empty());
     }
 
     /**
      * A transport for a process that has thousands. It handles responses on its own selector
      * thread. A virtual thread for each step would cost more, and their scheduler is not fair: in a
-     * saturated process, it leaves those of some connections waiting until they time out.
+     * saturated process, it leaves those of some connections waiting until they time out. Calls
+     * that move to another server together open one connection.
      */
     public static HttpTransport oneOfMany(HttpTransportConfig config, Duration patience) {
-        return new HttpTransport(config, patience, Runnable::run);
+        return new HttpTransport(config, patience, Runnable::run, Optional.of(new SharedDial()));
     }
 
-    private HttpTransport(HttpTransportConfig config, Duration patience, Executor callbacks) {
+    private HttpTransport(
+            HttpTransportConfig config,
+            Duration patience,
+            Executor callbacks,
+            Optional<SharedDial> dial) {
+        this.dial = dial;
         this.config = requireNonNull(config, "config");
         this.choice = new ServerChoice(config.servers().size(), patience);
 
@@ -167,7 +179,10 @@ public final class HttpTransport implements ApiTransport {
             throws IOException, InterruptedException {
         var wait = choice.begin(index, System.nanoTime());
         try {
-            return client.send(request(config.servers().get(index), call), handler);
+            var request = request(config.servers().get(index), call);
+            return dial.isPresent()
+                    ? dial.get().send(index, () -> client.send(request, handler))
+                    : client.send(request, handler);
         } finally {
             choice.end(wait, System.nanoTime());
         }

@@ -68,6 +68,8 @@ record ServerSpread(List<URI> ready, List<URI> all) {
     List<URI> order(int node) {
         var preferred = new ArrayList<>(ready);
         Collections.rotate(preferred, -node);
+        // The nodes of a lost server spread over all others, as agents do.
+        Collections.rotate(preferred.subList(1, preferred.size()), node / preferred.size());
         return Stream.concat(preferred.stream(), all.stream()).distinct().toList();
     }
 

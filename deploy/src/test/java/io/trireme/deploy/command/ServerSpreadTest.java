@@ -19,4 +19,15 @@ final class ServerSpreadTest {
         assertEquals(List.of(other, one, down), spread.order(1));
         assertEquals(spread.order(0), spread.order(2));
     }
+
+    @Test
+    void nodesOfOneServerHaveDifferentFallbacks() {
+        URI a = URI.create("https://a.test");
+        URI b = URI.create("https://b.test");
+        URI c = URI.create("https://c.test");
+        var spread = new ServerSpread(List.of(a, b, c), List.of(a, b, c));
+
+        assertEquals(List.of(a, b, c), spread.order(0));
+        assertEquals(List.of(a, c, b), spread.order(3));
+    }
 }
