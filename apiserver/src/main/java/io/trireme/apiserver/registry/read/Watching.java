@@ -39,7 +39,7 @@ public final class Watching {
     private static final Duration BOOKMARK_BEFORE_END = Duration.ofSeconds(2);
 
     /** How often a silent watch wakes. A client that leaves interrupts it, so this can be rare. */
-    private static final Duration POLL_LIMIT = Duration.ofSeconds(15);
+    private static final Duration POLL_LIMIT = BOOKMARK_INTERVAL;
 
     private final CacheFeed feed;
     private final Listing listing;
