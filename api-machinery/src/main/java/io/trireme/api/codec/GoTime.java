@@ -1,6 +1,7 @@
 package io.trireme.api.codec;
 
 import java.time.DateTimeException;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
@@ -11,7 +12,7 @@ import java.time.format.DateTimeFormatter;
  * Times as Kubernetes reads them (RFC 3339) and writes them: in UTC, to the second, or with six
  * decimals for a MicroTime. What can't be read is refused in the words of Go's time package.
  */
-final class GoTime {
+public final class GoTime {
     private static final DateTimeFormatter SECONDS =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss'Z'");
     private static final DateTimeFormatter MICROS =
@@ -33,6 +34,16 @@ final class GoTime {
             return "";
         }
         return (micro ? MICROS : SECONDS).format(utc);
+    }
+
+    /** Reads a stored time, several times faster than {@link OffsetDateTime#parse}. */
+    public static Instant instant(String text) {
+        try {
+            return new GoTime(text, false).parse().toInstant(ZoneOffset.UTC);
+        } catch (Unreadable _) {
+            // An offset can move the year beyond four digits.
+            return OffsetDateTime.parse(text).toInstant();
+        }
     }
 
     private String layout() {

@@ -75,6 +75,20 @@ public final class Json {
         return read(WRAPPED_FACTORY, body, Json::readTree).value();
     }
 
+    /**
+     * Reads a stored object that will only be written in protobuf. The field sets of its managed
+     * fields, a third of a pod, stay JSON there, so they are not parsed.
+     */
+    public static JsonNode parseForProtobuf(byte[] stored) {
+        return read(
+                stored,
+                parser -> {
+                    parser.nextToken();
+                    return new TreeReader(parser, new Position(), new StrictErrors())
+                            .readCopyingFieldSets(stored);
+                });
+    }
+
     private static ParsedTree readTree(JsonParser parser) {
         StrictErrors errors = new StrictErrors();
         parser.nextToken();

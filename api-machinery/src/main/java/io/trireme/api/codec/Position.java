@@ -27,6 +27,14 @@ final class Position {
         steps.add(new Step(null, index, null));
     }
 
+    /** Whether this is {@code metadata.managedFields[i].fieldsV1}. */
+    boolean isFieldSet() {
+        return steps.size() == 4
+                && "fieldsV1".equals(steps.get(3).name())
+                && "managedFields".equals(steps.get(1).name())
+                && "metadata".equals(steps.getFirst().name());
+    }
+
     void leave() {
         steps.removeLast();
     }

@@ -7,6 +7,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.util.Arrays;
+
 /**
  * Reads a value as it stands. Numbers keep 64 bits as Kubernetes' do: others become doubles, and
  * what is too large for those is refused, so no tree holds a number that JSON cannot write.
@@ -17,6 +19,9 @@ final class TreeReader {
     private final JsonParser parser;
     private final Position position;
     private final StrictErrors errors;
+
+    /** The parser's input if field sets are copied from it; else null. */
+    private byte[] source;
 
     TreeReader(JsonParser parser, Position position, StrictErrors errors) {
         this.parser = parser;
@@ -31,11 +36,25 @@ final class TreeReader {
             throw Json.malformed("unexpected end of JSON input");
         }
         return switch (token) {
-            case START_OBJECT -> object();
+            case START_OBJECT -> source != null && position.isFieldSet() ? copy() : object();
             case START_ARRAY -> array();
             case VALUE_NULL -> NODES.nullNode();
             default -> scalar(parser);
         };
+    }
+
+    /** As {@link #read}, but each field set of the managed fields is a binary node of its JSON. */
+    JsonNode readCopyingFieldSets(byte[] input) {
+        // A parser of text, as for malformed UTF-8, has no byte offsets.
+        source = parser.currentTokenLocation().getByteOffset() < 0 ? null : input;
+        return read();
+    }
+
+    private JsonNode copy() {
+        int from = (int) parser.currentTokenLocation().getByteOffset();
+        parser.skipChildren();
+        int to = (int) parser.currentLocation().getByteOffset();
+        return NODES.binaryNode(Arrays.copyOfRange(source, from, to));
     }
 
     private ObjectNode object() {

@@ -90,7 +90,9 @@ final class Scalars {
             case BOOL -> out.varint(value.asBoolean(false) ? 1 : 0);
             case INT32, INT64 -> out.varint(value.asLong(0));
             case DOUBLE -> out.fixed64(Double.doubleToRawLongBits(value.asDouble(0)));
-            case RAW -> lengthDelimited(Json.write(value), out);
+            case RAW ->
+                    lengthDelimited(
+                            value.isBinary() ? value.binaryValue() : Json.write(value), out);
         }
     }
 

@@ -1,11 +1,12 @@
 package io.trireme.api.codec.protobuf;
 
+import io.trireme.api.codec.GoTime;
+
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 
@@ -54,7 +55,7 @@ enum TimeType implements MessageType {
     @Override
     public void write(JsonNode value, WireWriter out) {
         if (value.isString()) {
-            var time = OffsetDateTime.parse(value.asString()).toInstant();
+            var time = GoTime.instant(value.asString());
             out.varintField(2, this == MICROS ? time.getNano() / 1000 * 1000 : 0);
             out.varintField(1, time.getEpochSecond());
         }

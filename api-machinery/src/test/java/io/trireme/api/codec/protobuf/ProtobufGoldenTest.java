@@ -60,6 +60,8 @@ class ProtobufGoldenTest {
         assertEquals(object.path("apiVersion").asString(), envelope.apiVersion(), name);
 
         assertArrayEquals(protobuf, message.write(object), name + " written");
+        var stored = (ObjectNode) Json.parseForProtobuf(Json.write(object));
+        assertArrayEquals(protobuf, message.write(stored), name + " written from the store");
 
         ObjectNode read = message.read(envelope.content());
         if (object.has("kind")) {

@@ -77,7 +77,14 @@ public final class Renderer {
                 resource,
                 form.shape(),
                 object,
-                loaded -> ProtobufForms.content(tree(form, served(loaded), false)));
+                loaded -> ProtobufForms.content(tree(form, servedInProtobuf(loaded), false)));
+    }
+
+    private ObjectNode servedInProtobuf(StoredObject object) {
+        return resource.view().identity()
+                ? (ObjectNode)
+                        Json.parseForProtobuf(object.json().withVersion(object.revision().value()))
+                : served(object);
     }
 
     private ObjectNode served(StoredObject object) {
