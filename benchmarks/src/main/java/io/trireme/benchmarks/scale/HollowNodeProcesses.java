@@ -26,20 +26,23 @@ final class HollowNodeProcesses implements AutoCloseable {
 
     /**
      * Only C2 uses the processor's instructions for TLS, and the AOT cache's profiles would keep
-     * the code in C1.
+     * the code in C1. Each node's idle selector thread would wake every three seconds.
      */
     private static final String JAVA_OPTIONS =
             "-XX:TieredStopAtLevel=4 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining"
                     + " -XX:FreqInlineSize=50 -XX:MaxInlineLevel=4 -XX:InlineSmallCode=500"
-                    + " -Xms1g -XX:+UseTransparentHugePages";
+                    + " -Xms1g -XX:+UseTransparentHugePages"
+                    + " -Djdk.internal.httpclient.selectorTimeout=60000";
 
     private final TriremeControlPlane controlPlane;
+    private final boolean agentWatches;
 
     /** By the number of the process's first node. */
     private final NavigableMap<Integer, RunningCommand> processes = new TreeMap<>();
 
-    HollowNodeProcesses(TriremeControlPlane controlPlane) {
+    HollowNodeProcesses(TriremeControlPlane controlPlane, boolean agentWatches) {
         this.controlPlane = controlPlane;
+        this.agentWatches = agentWatches;
     }
 
     static String name(int number) {
@@ -84,6 +87,9 @@ final class HollowNodeProcesses implements AutoCloseable {
         controlPlane.apiServers().forEach(server -> command.add("--server=" + server));
         command.add("--pki-dir=" + controlPlane.pki());
         command.add("--first-index=" + from % INDEXES);
+        if (agentWatches) {
+            command.add("--agent-watches");
+        }
         IntStream.range(from, to).mapToObj(HollowNodeProcesses::name).forEach(command::add);
         Path log = controlPlane.cluster().folder().resolve("logs").resolve(name(from) + ".log");
         var environment =

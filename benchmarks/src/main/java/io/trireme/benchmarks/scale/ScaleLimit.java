@@ -8,6 +8,7 @@ import io.trireme.benchmarks.api.ServerVm;
 import io.trireme.benchmarks.controlplane.TriremeControlPlane;
 import io.trireme.benchmarks.etcd.StoreClient;
 import io.trireme.benchmarks.load.Arguments;
+import io.trireme.benchmarks.load.BadArgumentException;
 import io.trireme.chaos.cluster.ClusterState;
 
 import java.io.IOException;
@@ -22,7 +23,7 @@ import java.util.concurrent.ExecutionException;
 /** The scale benchmark. Its arguments and method are in benchmarks/README.md. */
 public final class ScaleLimit {
     private static final double MIB = 1 << 20;
-    private static final Duration IDLE = Duration.ofSeconds(30);
+
     private static final Duration LEADER_LIMIT = Duration.ofMinutes(2);
 
     private final long beganNanos = System.nanoTime();
@@ -35,10 +36,11 @@ public final class ScaleLimit {
 
     /**
      * @param settle the pause before the idle CPU time is measured
+     * @param idle how long that time is measured
      * @param length of the latency measurement
      * @param limit after which no step begins
      */
-    private record Timing(Duration settle, Duration length, Duration limit) {}
+    private record Timing(Duration settle, Duration idle, Duration length, Duration limit) {}
 
     private ScaleLimit(
             TriremeControlPlane controlPlane,
@@ -60,19 +62,27 @@ public final class ScaleLimit {
                         arguments,
                         Map.of(
                                 "nodes", "5000", "pods", "150000", "first", "125", "settle", "10",
-                                "seconds", "30", "minutes", "240"));
+                                "seconds", "30", "minutes", "240", "idle", "30", "watches",
+                                "agent"));
+        boolean agentWatches =
+                switch (given.values().get("watches")) {
+                    case "agent" -> true;
+                    case "pods" -> false;
+                    default -> throw new BadArgumentException("watches must be agent or pods");
+                };
         var steps =
                 Step.plan(
                         given.count("first"), new Step(given.count("nodes"), given.count("pods")));
         var timing =
                 new Timing(
                         Duration.ofSeconds(given.countOrNone("settle")),
+                        Duration.ofSeconds(given.count("idle")),
                         Duration.ofSeconds(given.count("seconds")),
                         Duration.ofMinutes(given.count("minutes")));
         System.out.println("Machine: " + Machine.describe());
         Step held;
         try (var controlPlane = TriremeControlPlane.start(given.folder(), List.of());
-                var nodes = new HollowNodeProcesses(controlPlane);
+                var nodes = new HollowNodeProcesses(controlPlane, agentWatches);
                 var clients = new ApiClients(controlPlane)) {
             held = new ScaleLimit(controlPlane, nodes, clients, timing).run(steps);
         }
@@ -103,6 +113,9 @@ public final class ScaleLimit {
         results.forEach(result -> System.out.println(result.row()));
         if (cost.isEmpty()) {
             System.out.println("\nNo step held; try a smaller first=.");
+            if (!results.isEmpty()) {
+                failOver();
+            }
             return held;
         }
         System.out.println("\nThe largest size that held: " + held.describe() + ".\n");
@@ -153,7 +166,7 @@ public final class ScaleLimit {
         Thread.sleep(timing.settle());
         Duration servers = controlPlane.cpuTime();
         Duration generator = nodes.cpuTime();
-        Thread.sleep(IDLE);
+        Thread.sleep(timing.idle());
         double idleCores = idleCores(controlPlane.cpuTime().minus(servers));
         double nodeCores = idleCores(nodes.cpuTime().minus(generator));
         var growth =
@@ -173,8 +186,8 @@ public final class ScaleLimit {
                 step, growth, idleCores, nodeCores, latencies, resident, heaps, notReady);
     }
 
-    private static double idleCores(Duration cpuTime) {
-        return (double) cpuTime.toMillis() / IDLE.toMillis();
+    private double idleCores(Duration cpuTime) {
+        return (double) cpuTime.toMillis() / timing.idle().toMillis();
     }
 
     /** A full collection can cost a server its leadership, so this waits for leaders afterwards. */
