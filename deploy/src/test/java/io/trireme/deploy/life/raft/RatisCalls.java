@@ -70,6 +70,7 @@ public final class RatisCalls {
 
     @Replaces({
         STORE + "statemachine.StoreStateMachine#stopCacheEviction",
+        STORE + "statemachine.BackgroundWork#applied",
         STORE + "rows.Pace#nextStep"
     })
     public static void skip(Object receiver) {}

@@ -12,6 +12,7 @@ import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.RocksManifest;
 
 import org.rocksdb.Checkpoint;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -258,6 +259,16 @@ public final class RocksRows implements Rows, AutoCloseable {
             checkpoint.createCheckpoint(target.toString());
         } catch (RocksDBException e) {
             throw fault("checkpoint", e);
+        }
+    }
+
+    /** Makes the rows of this moment durable. */
+    public void flush() {
+        try (var _ = requireWhole();
+                var untilWritten = new FlushOptions()) {
+            requireOpen().flush(untilWritten);
+        } catch (RocksDBException e) {
+            throw fault("flush", e);
         }
     }
 

@@ -46,6 +46,7 @@ final class BackgroundWork implements AutoCloseable {
     private final LocalState state;
     private final Snapshots snapshots;
     private final CheckpointTrigger trigger;
+    private final FlushTrigger flushes = new FlushTrigger(System.nanoTime());
     private final ExecutorService thread;
     private final Consumer<Throwable> onFault;
 
@@ -95,6 +96,13 @@ final class BackgroundWork implements AutoCloseable {
     /** An entry came from the log, which grows by it until the next checkpoint. */
     void logged(int bytes) {
         trigger.logged(bytes);
+    }
+
+    /** Counts an applied entry, and asks for a flush if one is due. */
+    void applied() {
+        if (flushes.applied(System.nanoTime(), () -> state.rows().sizeBytes())) {
+            run(() -> state.rows().flush());
+        }
     }
 
     /**

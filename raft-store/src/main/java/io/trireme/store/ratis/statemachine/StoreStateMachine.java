@@ -213,6 +213,7 @@ public final class StoreStateMachine extends BaseStateMachine {
         if (result.head().floor().value() > state.deleted().value()) {
             background.deleteCompacted();
         }
+        background.applied();
         return result.replies();
     }
 

@@ -28,6 +28,18 @@ class RocksRowsTest {
 
     @TempDir private Path folder;
 
+    @Test
+    void aRowIsInTheFilesOnlyAfterAFlush() {
+        try (var rows = open("state")) {
+            write(rows, changes -> changes.put(row(1), row(2)));
+            assertEquals(Optional.empty(), rows.readOnly(folder.resolve("state"), row(1)));
+
+            rows.flush();
+
+            assertEquals(Optional.of(row(2)), rows.readOnly(folder.resolve("state"), row(1)));
+        }
+    }
+
     /** Nothing else is written, so only the deletions themselves can make RocksDB clean up. */
     @Test
     void deletedRowsLeaveTheDiskByThemselves() {
