@@ -26,7 +26,7 @@ import io.trireme.apiserver.routes.Router;
 import io.trireme.apiserver.tokens.BootstrapTokens;
 import io.trireme.serving.ClientCertificates;
 import io.trireme.serving.http.HttpServer;
-import io.trireme.store.health.Health;
+import io.trireme.store.watch.HealthFeed;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -44,7 +44,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -300,7 +299,7 @@ public final class ApiServer implements AutoCloseable {
     }
 
     /** From now on, sends network clients away while this server is unhealthy. Call it once. */
-    public void followHealth(Supplier<Health> health) {
+    public void followHealth(HealthFeed health) {
         gate.start(health, () -> http.endWatches(HealthGate::isWatch));
     }
 

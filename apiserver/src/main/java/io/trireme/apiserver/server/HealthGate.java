@@ -10,13 +10,11 @@ import io.trireme.store.StoreException;
 import io.trireme.store.health.Health;
 import io.trireme.store.health.HealthModel;
 import io.trireme.store.health.Symptom;
+import io.trireme.store.watch.HealthFeed;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -33,13 +31,8 @@ final class HealthGate implements RequestHandler, AutoCloseable {
     private final RequestHandler api;
     private final StatusReplies failures;
     private final Counter rejected;
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().daemon().name("health-gate").factory());
-    private volatile Supplier<Health> health = () -> Health.initial("");
-
-    /** Used by the timer alone. */
-    private long endWatchesNanos = System.nanoTime();
+    private volatile HealthFeed health = new HealthFeed(Health.initial(""));
+    private volatile Optional<Thread> thread = Optional.empty();
 
     HealthGate(RequestHandler api, StatusReplies failures, Counter rejected) {
         this.api = api;
@@ -47,20 +40,31 @@ final class HealthGate implements RequestHandler, AutoCloseable {
         this.rejected = rejected;
     }
 
-    void start(Supplier<Health> health, Runnable endWatches) {
+    void start(HealthFeed health, Runnable endWatches) {
         this.health = health;
-        var _ =
-                timer.scheduleWithFixedDelay(
-                        () -> check(endWatches), 0, HealthModel.STEP_MILLIS, TimeUnit.MILLISECONDS);
+        thread =
+                Optional.of(
+                        Thread.ofPlatform()
+                                .daemon()
+                                .name("health-gate")
+                                .start(() -> run(endWatches)));
     }
 
-    private void check(Runnable endWatches) {
-        long now = System.nanoTime();
-        if (!mayBeStale(health.get())) {
-            endWatchesNanos = now;
-        } else if (now - endWatchesNanos >= 0) {
-            endWatchesNanos = now + END_WATCHES_EVERY.toNanos();
-            endWatches.run();
+    private void run(Runnable endWatches) {
+        try {
+            while (true) {
+                health.awaitSymptom();
+                long dueNanos = System.nanoTime();
+                do {
+                    if (mayBeStale(health.current()) && System.nanoTime() - dueNanos >= 0) {
+                        dueNanos = System.nanoTime() + END_WATCHES_EVERY.toNanos();
+                        endWatches.run();
+                    }
+                    Thread.sleep(HealthModel.STEP_MILLIS);
+                } while (mayBeStale(health.current()));
+            }
+        } catch (InterruptedException _) {
+            // Closed.
         }
     }
 
@@ -79,7 +83,7 @@ final class HealthGate implements RequestHandler, AutoCloseable {
 
     @Override
     public void handle(ApiRequest request, Target target) throws IOException, InterruptedException {
-        Health now = health.get();
+        Health now = health.current();
         if (now.shouldYield() && request.path().startsWith("/api")) {
             rejected.inc();
             var failure = new StoreException.Unavailable(now.findYieldReason().orElseThrow());
@@ -106,6 +110,6 @@ final class HealthGate implements RequestHandler, AutoCloseable {
 
     @Override
     public void close() {
-        timer.shutdownNow();
+        thread.ifPresent(Thread::interrupt);
     }
 }

@@ -9,6 +9,7 @@ import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.store.health.Health;
 import io.trireme.store.health.Symptom;
+import io.trireme.store.watch.HealthFeed;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,12 +35,12 @@ final class HealthGateIT {
     private static final String PODS = "/api/v1/namespaces/a/pods";
 
     private ServerFixture fixture;
-    private volatile Health health = Health.initial("s1");
+    private final HealthFeed health = new HealthFeed(Health.initial("s1"));
 
     @BeforeEach
     void open(@TempDir Path folder) throws Exception {
         fixture = new ServerFixture(folder);
-        fixture.server.followHealth(() -> health);
+        fixture.server.followHealth(health);
         await().atMost(Duration.ofMinutes(1)).until(fixture.server::ready);
     }
 
@@ -115,11 +116,11 @@ final class HealthGateIT {
     }
 
     private void report(String member, Symptom.Kind kind, boolean othersCanServe) {
-        health =
+        health.publish(
                 new Health(
                         "s1",
                         new TreeMap<>(Map.of(member, new Symptom(kind, "a cause"))),
-                        othersCanServe);
+                        othersCanServe));
     }
 
     private HttpResponse<String> get(HttpClient client, String path) throws Exception {

@@ -88,14 +88,15 @@ public final class EtcdServer implements AutoCloseable {
                             .addTransportFilter(new ClientCertificates())
                             .addStreamTracerFactory(metrics.tracers());
             services.forEach(builder::addService);
-            door.interceptors().forEach(builder::intercept);
+            var vigil = new RequireLeaderMonitor(store, door.lastingCalls()::leaderLost);
+            door.interceptors(vigil::ensureStarted).forEach(builder::intercept);
             KvCallDispatch.install(
                     builder, calls, new LoadShedder(System::nanoTime, metrics::callShed));
             Server server = builder.build().start();
             LOG.atInfo()
                     .addKeyValue("address", server.getListenSockets())
                     .log("etcd API listening");
-            var vigil = RequireLeaderMonitor.start(store, door.lastingCalls()::leaderLost);
+
             return new EtcdServer(server, calls, door.lastingCalls(), vigil, metrics, tls);
         } catch (IOException e) {
             calls.close();

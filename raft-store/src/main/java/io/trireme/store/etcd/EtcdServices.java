@@ -45,11 +45,11 @@ final class EtcdServices {
     }
 
     /** As gRPC wants them: the last one meets a call first. */
-    List<ServerInterceptor> interceptors() {
+    List<ServerInterceptor> interceptors(Runnable onLeaderRequired) {
         return List.of(
                 new ResponseBudget(config.limits().answerBytesMax()),
                 new RootRequirement(access),
-                new LeaderRequirement(store),
+                new LeaderRequirement(store, onLeaderRequired),
                 new LearnerFilter(recent),
                 new Credentials.Reader());
     }

@@ -21,8 +21,13 @@ final class LeaderRequirement implements ServerInterceptor {
             Context.keyWithDefault("trireme-leader-required", false);
 
     private final Store store;
+    private final Runnable onRequired;
 
-    LeaderRequirement(Store store) {
+    /**
+     * @param onRequired runs for each accepted call that wants a leader
+     */
+    LeaderRequirement(Store store, Runnable onRequired) {
+        this.onRequired = onRequired;
         this.store = store;
     }
 
@@ -47,6 +52,7 @@ final class LeaderRequirement implements ServerInterceptor {
         if (!required) {
             return next.startCall(call, headers);
         }
+        onRequired.run();
         return Contexts.interceptCall(
                 Context.current().withValue(REQUIRED, true), call, headers, next);
     }

@@ -5,6 +5,7 @@ import io.trireme.store.Store;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Looks whether this member still knows a leader, and says once when it has not for longer than an
@@ -19,16 +20,20 @@ final class RequireLeaderMonitor implements AutoCloseable {
     private final Store store;
     private final Runnable onLoss;
     private final CountDownLatch closed = new CountDownLatch(1);
+    private final AtomicBoolean started = new AtomicBoolean();
 
-    private RequireLeaderMonitor(Store store, Runnable onLoss) {
+    RequireLeaderMonitor(Store store, Runnable onLoss) {
         this.store = store;
         this.onLoss = onLoss;
     }
 
-    static RequireLeaderMonitor start(Store store, Runnable onLoss) {
-        var vigil = new RequireLeaderMonitor(store, onLoss);
-        Thread.ofVirtual().name("etcd-leader-vigil").start(vigil::run);
-        return vigil;
+    /**
+     * Most clusters have no client that wants a leader, so the first such call starts the thread.
+     */
+    void ensureStarted() {
+        if (started.compareAndSet(false, true)) {
+            Thread.ofVirtual().name("etcd-leader-vigil").start(this::run);
+        }
     }
 
     private void run() {

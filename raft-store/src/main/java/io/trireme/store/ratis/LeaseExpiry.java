@@ -10,6 +10,7 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -26,6 +27,11 @@ import java.util.function.Function;
 final class LeaseExpiry {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseExpiry.class);
     private static final Duration ROUND = Duration.ofMillis(250);
+
+    /**
+     * The pause while no lease is about to end. A lease that is granted meanwhile lasts as long.
+     */
+    private static final Duration IDLE_ROUND = Duration.ofSeconds(1);
 
     /**
      * Proposed side by side, so that they share entries of the log; more would crowd out writes.
@@ -60,10 +66,14 @@ final class LeaseExpiry {
             BooleanSupplier leads,
             Consumer<Command> proposer,
             Consumer<Throwable> onFault) {
-        return MaintenanceLoop.start(
+        var expiry = new LeaseExpiry(self, clock, leads, proposer);
+        return MaintenanceLoop.startPaced(
                 "store-" + self + "-leases",
                 ROUND,
-                new LeaseExpiry(self, clock, leads, proposer)::round,
+                () -> {
+                    expiry.round();
+                    return Optional.of(clock.anyEndsWithin(IDLE_ROUND) ? ROUND : IDLE_ROUND);
+                },
                 onFault);
     }
 

@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A periodic task of a member, which runs on its own virtual thread until it is closed. An
- * exception stops the loop and is a fault of the member. Otherwise the member would appear healthy
- * while, for example, its leases never expire.
+ * A periodic task of a member, which runs on its own thread until it is closed. An exception stops
+ * the loop and is a fault of the member. Otherwise the member would appear healthy while, for
+ * example, its leases never expire.
  */
 final class MaintenanceLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MaintenanceLoop.class);
@@ -62,7 +62,8 @@ final class MaintenanceLoop implements AutoCloseable {
     static MaintenanceLoop startPaced(
             String name, Duration firstPause, PacedTask round, Consumer<Throwable> onFault) {
         var rounds = new MaintenanceLoop(name, round, onFault);
-        Thread.ofVirtual().name(name).start(() -> rounds.run(firstPause));
+        // The end of a virtual thread's pause wakes three threads, and most tasks use the disk.
+        Thread.ofPlatform().daemon().name(name).start(() -> rounds.run(firstPause));
         return rounds;
     }
 

@@ -6,7 +6,6 @@ import io.trireme.store.Members;
 import io.trireme.store.StoreActivity;
 import io.trireme.store.StoreStatus;
 import io.trireme.store.core.StateHead;
-import io.trireme.store.health.Health;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreTimeouts;
 import io.trireme.store.ratis.files.Closing;
@@ -40,6 +39,7 @@ import io.trireme.store.ratis.rpc.RpcParts;
 import io.trireme.store.ratis.statemachine.StoreStateMachine;
 import io.trireme.store.ratis.transport.PeerClient;
 import io.trireme.store.ratis.transport.PeerTls;
+import io.trireme.store.watch.HealthFeed;
 
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
@@ -258,8 +258,8 @@ final class RaftMember implements AutoCloseable {
         monitor.start(own, onFault);
     }
 
-    Health health() {
-        return monitor.health();
+    HealthFeed health() {
+        return monitor.feed();
     }
 
     MemberChangeGuard changes() {

@@ -67,6 +67,7 @@ import io.trireme.store.ratis.statemachine.LocalState;
 import io.trireme.store.ratis.statemachine.RisingNumber;
 import io.trireme.store.ratis.statemachine.StateComparison;
 import io.trireme.store.ratis.statemachine.StoreStateMachine;
+import io.trireme.store.watch.HealthFeed;
 import io.trireme.store.watch.WatchHub;
 
 import org.slf4j.Logger;
@@ -251,7 +252,8 @@ public final class RatisStore implements Store {
                 LeaseExpiry.start(
                         config.self(), clock, leadership::leads, proposer::propose, this::onFault);
         this.space =
-                SpaceWatch.start(config, rows, leadership::leads, proposer::propose, this::onFault);
+                SpaceWatch.start(
+                        config, rows, applied, leadership::leads, proposer::propose, this::onFault);
         this.logRetention = LogRetention.start(config, member, this::onFault);
         this.upgrade = new VersionUpgrade(member, folder::clusterVersion, proposer::propose);
         this.versionWatch = upgrade.watch(config.self(), this::onFault);
@@ -512,6 +514,11 @@ public final class RatisStore implements Store {
 
     /** Returns the members' health. It never blocks, and needs neither the disk nor a quorum. */
     public Health health() {
+        return healthFeed().current();
+    }
+
+    /** As {@link #health}, for threads that wait for a symptom. */
+    public HealthFeed healthFeed() {
         return member.health();
     }
 

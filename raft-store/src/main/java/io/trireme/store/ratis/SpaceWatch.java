@@ -10,6 +10,7 @@ import io.trireme.store.core.SpaceQuota;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.leader.Proposer;
 import io.trireme.store.ratis.rows.RocksRows;
+import io.trireme.store.ratis.statemachine.RisingNumber;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +29,9 @@ import java.util.function.Consumer;
 final class SpaceWatch {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceWatch.class);
     private static final long ROUND_MILLIS = 100;
+
+    /** Without new entries, history still ages, and a failed proposal must be repeated. */
+    private static final Duration IDLE_MAX = Duration.ofSeconds(1);
 
     private final String self;
     private final RocksRows rows;
@@ -54,13 +58,19 @@ final class SpaceWatch {
     static MaintenanceLoop start(
             StoreConfig config,
             RocksRows rows,
+            RisingNumber applied,
             BooleanSupplier leads,
             Consumer<Command> proposer,
             Consumer<Throwable> onFault) {
+        var watch = new SpaceWatch(config, rows, leads, proposer);
         return MaintenanceLoop.start(
                 "store-" + config.self() + "-space",
                 Duration.ofMillis(ROUND_MILLIS),
-                new SpaceWatch(config, rows, leads, proposer)::round,
+                () -> {
+                    long seen = applied.value();
+                    watch.round();
+                    var _ = applied.await(seen + 1, IDLE_MAX.toNanos());
+                },
                 onFault);
     }
 

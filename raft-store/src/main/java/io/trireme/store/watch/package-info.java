@@ -1,5 +1,6 @@
 /**
- * Watches over a store's events, shared by all store implementations.
+ * Watches over a store's events, shared by all store implementations, and the feed of its members'
+ * health.
  *
  * <p>Each member has one {@link io.trireme.store.watch.WatchHub} with a ring buffer of recent
  * events. A watch is a cursor: it reads the ring, or the rows if it has fallen behind. The apply

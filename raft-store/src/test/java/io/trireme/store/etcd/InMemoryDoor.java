@@ -52,7 +52,7 @@ final class InMemoryDoor implements AutoCloseable {
         String name = InProcessServerBuilder.generateName();
         var builder = InProcessServerBuilder.forName(name);
         door.services().forEach(builder::addService);
-        door.interceptors().forEach(builder::intercept);
+        door.interceptors(() -> {}).forEach(builder::intercept);
         KvCallDispatch.install(builder, calls, new LoadShedder(System::nanoTime, () -> {}));
         try {
             server = builder.build().start();

@@ -14,7 +14,7 @@ import io.trireme.election.ElectionConfig;
 import io.trireme.scheduler.Scheduler;
 import io.trireme.scheduler.SchedulerConfig;
 import io.trireme.store.Members;
-import io.trireme.store.health.Health;
+import io.trireme.store.watch.HealthFeed;
 
 import java.time.InstantSource;
 import java.util.List;
@@ -25,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -60,7 +59,7 @@ public final class Roles implements OwnHealth.Components, AutoCloseable {
             ControllerManagerConfig controllers,
             Members members,
             Function<String, CompletableFuture<Void>> ping,
-            Supplier<Health> health,
+            HealthFeed health,
             Function<String, ApiClient> clients) {
         private ClusterKeys keys() {
             ClusterKeys keys = controllers.cluster().keys();

@@ -340,7 +340,7 @@ public final class Server implements AutoCloseable {
                 .addKeyValue("raft", config.raftBind())
                 .log("API server started");
 
-        api.followHealth(store::health);
+        api.followHealth(store.healthFeed());
         certificates.onChange(config.apiCertificate(), api::reloadTls);
         parts.add(certificates).start();
         settings.start(api, archive, fault);
@@ -361,7 +361,7 @@ public final class Server implements AutoCloseable {
                         controllerConfig,
                         store.members(),
                         store::ping,
-                        store::health,
+                        store.healthFeed(),
                         user -> client(api, user));
         parts.add(
                 LateStart.when(
@@ -377,7 +377,7 @@ public final class Server implements AutoCloseable {
                                 () -> new KnownPeers(config).follow(store.members()),
                                 () ->
                                         UnhealthyEndpoints.start(
-                                                store::health,
+                                                store.healthFeed(),
                                                 leadsLog,
                                                 resources::excludeEndpoints),
                                 () -> ResourceMetrics.start(metricsServer, api, store),

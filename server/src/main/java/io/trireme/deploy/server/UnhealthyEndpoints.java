@@ -2,13 +2,13 @@ package io.trireme.deploy.server;
 
 import io.trireme.client.retry.RestartingThread;
 import io.trireme.store.health.Health;
+import io.trireme.store.watch.HealthFeed;
 
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * The thread that keeps unhealthy servers out of the Service {@code kubernetes}. Such a server may
@@ -23,19 +23,24 @@ final class UnhealthyEndpoints {
      * @param exclude receives the names of the servers whenever they change
      */
     static AutoCloseable start(
-            Supplier<Health> health, BooleanSupplier isRaftLeader, Consumer<Set<String>> exclude) {
+            HealthFeed health, BooleanSupplier isRaftLeader, Consumer<Set<String>> exclude) {
         var thread =
                 RestartingThread.start(
                         "unhealthy-endpoints",
                         () -> {
                             Optional<Set<String>> last = Optional.empty();
                             while (true) {
-                                Set<String> next = plan(health.get(), isRaftLeader);
+                                Health now = health.current();
+                                Set<String> next = plan(now, isRaftLeader);
                                 if (last.filter(next::equals).isEmpty()) {
                                     exclude.accept(next);
                                     last = Optional.of(next);
                                 }
-                                Thread.sleep(POLL);
+                                if (now.unhealthy().isEmpty()) {
+                                    health.awaitSymptom();
+                                } else {
+                                    Thread.sleep(POLL);
+                                }
                             }
                         });
         return thread::interrupt;

@@ -17,6 +17,7 @@ import io.trireme.election.LeadershipListener;
 import io.trireme.election.TakeoverCause;
 import io.trireme.store.health.Health;
 import io.trireme.store.health.Symptom;
+import io.trireme.store.watch.HealthFeed;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -24,9 +25,11 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
@@ -37,6 +40,7 @@ final class HealthWatchTest {
 
     private final FakeApiServer server = new FakeApiServer(InstantSource.system());
     private final SortedMap<String, Symptom> unhealthy = new ConcurrentSkipListMap<>();
+    private final Map<String, HealthFeed> feeds = new TreeMap<>();
 
     @AfterEach
     void close() {
@@ -55,6 +59,7 @@ final class HealthWatchTest {
             await().atMost(LIMIT).until(() -> first.leadership().leading());
             try (var second = open("s2")) {
                 unhealthy.put("s1", new Symptom(Symptom.Kind.DISK, "stalled"));
+                publish();
 
                 await().atMost(LIMIT)
                         .until(
@@ -74,16 +79,23 @@ final class HealthWatchTest {
             await().atMost(LIMIT).until(() -> first.leadership().leading());
 
             unhealthy.put("s1", new Symptom(Symptom.Kind.DISK, "slow"));
+            publish();
             await().atMost(LIMIT)
                     .during(Duration.ofSeconds(1))
                     .until(() -> !first.leadership().leading());
 
             unhealthy.clear();
+            publish();
             await().atMost(LIMIT).until(() -> first.leadership().leading());
         }
     }
 
+    private void publish() {
+        feeds.forEach((name, feed) -> feed.publish(new Health(name, unhealthy, true)));
+    }
+
     private LeaderElector open(String name) {
+        feeds.put(name, new HealthFeed(Health.initial(name)));
         Duration lease = Duration.ofHours(1);
         var members = new FixedMembers(List.of());
         Function<String, CompletableFuture<Void>> ping =
@@ -94,7 +106,7 @@ final class HealthWatchTest {
                         new RolePreference(0, 2),
                         members,
                         new SilenceWatch(name, lease, members::all, ping),
-                        new HealthWatch(() -> new Health(name, unhealthy, true), ping));
+                        new HealthWatch(feeds.get(name), ping));
         return LeaderElector.open(
                 new ElectionConfig(
                         "kube-system",

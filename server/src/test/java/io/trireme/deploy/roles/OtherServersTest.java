@@ -7,6 +7,7 @@ import io.trireme.deploy.store.FixedMembers;
 import io.trireme.ports.FreePorts;
 import io.trireme.store.Members;
 import io.trireme.store.health.Health;
+import io.trireme.store.watch.HealthFeed;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -97,7 +98,8 @@ class OtherServersTest {
                         members,
                         silence,
                         new HealthWatch(
-                                () -> Health.initial("s1"), _ -> new CompletableFuture<>()));
+                                new HealthFeed(Health.initial("s1")),
+                                _ -> new CompletableFuture<>()));
         thread =
                 Thread.ofVirtual()
                         .start(

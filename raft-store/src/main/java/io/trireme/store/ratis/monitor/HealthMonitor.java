@@ -16,6 +16,7 @@ import io.trireme.store.ratis.leader.OwnDivision;
 import io.trireme.store.ratis.membership.GroupStatus;
 import io.trireme.store.ratis.metrics.LogProgress;
 import io.trireme.store.ratis.transport.PeerTls;
+import io.trireme.store.watch.HealthFeed;
 
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -46,6 +47,7 @@ public final class HealthMonitor implements AutoCloseable {
     private final LeaderLoss leaderLoss;
     private final PeerProbes probes;
     private final DifferingPeers differing;
+    private final HealthFeed feed;
     private final CountDownLatch closed = new CountDownLatch(1);
 
     /** Guarded by itself. */
@@ -71,6 +73,7 @@ public final class HealthMonitor implements AutoCloseable {
         this.model = new HealthModel(self);
         this.probes = new PeerProbes(config, tls, model);
         this.result = new HealthModel.Result(Health.initial(self), Set.of());
+        this.feed = new HealthFeed(result.health());
     }
 
     /** Uses a platform thread, because a stalled disk can block every virtual thread's carrier. */
@@ -82,7 +85,11 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     public Health health() {
-        return result.health();
+        return feed.current();
+    }
+
+    public HealthFeed feed() {
+        return feed;
     }
 
     /**
@@ -129,6 +136,7 @@ public final class HealthMonitor implements AutoCloseable {
         synchronized (model) {
             result = model.step(seen, elapsedMillis).withDiffering(differing.symptoms());
         }
+        feed.publish(result.health());
         for (RaftPeer peer : GroupStatus.peers(members)) {
             if (!peer.getId().equals(division.getId())) {
                 probes.probe(peer.getId().toString(), peer.getAddress());

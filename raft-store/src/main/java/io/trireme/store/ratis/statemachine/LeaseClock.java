@@ -4,6 +4,7 @@ import io.trireme.store.LeaseId;
 import io.trireme.store.core.Lease;
 import io.trireme.store.core.StateTransition.LeaseChange;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -113,5 +114,16 @@ public final class LeaseClock {
     private static long secondsUp(long nanos) {
         long second = TimeUnit.SECONDS.toNanos(1);
         return nanos <= 0 ? 0 : (nanos + second - 1) / second;
+    }
+
+    /** Whether a lease is over, or will be within a time. */
+    public boolean anyEndsWithin(Duration time) {
+        long then = nanoTime.getAsLong() + time.toNanos();
+        lock.lock();
+        try {
+            return leases.values().stream().anyMatch(running -> running.endNanos() - then <= 0);
+        } finally {
+            lock.unlock();
+        }
     }
 }

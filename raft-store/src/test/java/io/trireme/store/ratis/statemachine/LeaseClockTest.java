@@ -1,6 +1,8 @@
 package io.trireme.store.ratis.statemachine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.store.LeaseId;
 import io.trireme.store.core.Lease;
@@ -8,6 +10,7 @@ import io.trireme.store.core.StateTransition.LeaseChange;
 
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +30,15 @@ class LeaseClockTest {
         pass(1);
         assertEquals(List.of(lease(10, 1)), clock.over(10));
         assertEquals(0, clock.remainingSeconds(ID));
+    }
+
+    @Test
+    void theEndOfALeaseIsKnownAheadAndAfterwards() {
+        clock.applied(new LeaseChange(ID, true), Optional.of(lease(10, 1)));
+        assertFalse(clock.anyEndsWithin(Duration.ofSeconds(9)));
+        assertTrue(clock.anyEndsWithin(Duration.ofSeconds(10)));
+        pass(11_000);
+        assertTrue(clock.anyEndsWithin(Duration.ZERO));
     }
 
     @Test
