@@ -13,12 +13,14 @@ import io.trireme.deploy.memory.HeapWatch;
 import io.trireme.deploy.memory.IdleMemory;
 import io.trireme.deploy.pki.CertificateCheck;
 import io.trireme.deploy.pki.RequestSigner;
+import io.trireme.deploy.recovery.Founding;
 import io.trireme.deploy.server.ComponentStoppedException;
 import io.trireme.deploy.server.Server;
 import io.trireme.deploy.server.TokenSigning;
 import io.trireme.deploy.settings.CopyFiles;
 import io.trireme.deploy.settings.SettingsAdoptedException;
 import io.trireme.deploy.store.StoreSettings;
+import io.trireme.deploy.training.WarmUp;
 import io.trireme.deploy.virtualip.ApiVirtualIp;
 import io.trireme.store.etcd.EtcdStartException;
 import io.trireme.store.ratis.files.DataFolderException;
@@ -142,6 +144,7 @@ public final class ServerCommand implements Callable<Integer> {
     }
 
     private void open(ConfigSource.Loaded loaded) throws IOException {
+        boolean restarts = new Founding(loaded.config()).hasHappened();
         Server server;
         try {
             server =
@@ -159,6 +162,10 @@ public final class ServerCommand implements Callable<Integer> {
         }
         running.set(server);
         SystemdNotification.sendWhen(server.ready());
+        // A new cluster has no clients yet that could move to this server.
+        if (restarts) {
+            var _ = server.ready().thenRun(() -> WarmUp.start(server.dryRuns()));
+        }
         boolean repairs = StoreSettings.of(loaded.config()).repairsItself();
         var _ = server.fault().thenAccept(fault -> onFault(fault, repairs));
     }

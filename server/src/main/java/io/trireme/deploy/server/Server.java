@@ -17,6 +17,7 @@ import io.trireme.apiserver.server.ApiServerConfig;
 import io.trireme.apiserver.server.ApiServerParts;
 import io.trireme.apiserver.tokens.TokenIssuer;
 import io.trireme.client.ApiClient;
+import io.trireme.client.ApiTransport;
 import io.trireme.controllers.ClusterKeys;
 import io.trireme.controllers.ControllerManagerConfig;
 import io.trireme.deploy.address.Membership;
@@ -111,6 +112,7 @@ public final class Server implements AutoCloseable {
     private final CompletableFuture<Void> firstReady = new CompletableFuture<>();
 
     private final RunnerStarter runners;
+    private ApiTransport dryRuns;
 
     private Server(RunnerStarter runners) {
         this.runners = runners;
@@ -340,6 +342,7 @@ public final class Server implements AutoCloseable {
                 .addKeyValue("raft", config.raftBind())
                 .log("API server started");
 
+        dryRuns = parts.add(DryRuns.of(resources));
         api.followHealth(store.healthFeed());
         certificates.onChange(config.apiCertificate(), api::reloadTls);
         parts.add(certificates).start();
@@ -495,6 +498,11 @@ public final class Server implements AutoCloseable {
     /** Completes when the server is first ready. */
     public CompletableFuture<Void> ready() {
         return firstReady.copy();
+    }
+
+    /** A transport for warming up; see {@link DryRuns}. It closes with the server. */
+    public ApiTransport dryRuns() {
+        return dryRuns;
     }
 
     @Override

@@ -39,7 +39,8 @@ public record WriteContext(
     /** The name under which Kubernetes' API server owns what it writes of its own accord. */
     private static final String SERVER_MANAGER = "kube-apiserver";
 
-    private static final User SERVER = User.of("system:apiserver", User.MASTERS);
+    /** The user of such writes. */
+    public static final User SERVER = User.of("system:apiserver", User.MASTERS);
 
     /** Subresources through which something else is sent than the object, which is asked about. */
     private static final Set<String> PARTS = Set.of("binding", "eviction", "scale", "token");
