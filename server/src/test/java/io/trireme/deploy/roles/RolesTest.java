@@ -1,4 +1,5 @@
 package io.trireme.deploy.roles;
+import io.trireme.store.watch.HealthFeed;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -118,7 +119,7 @@ final class RolesTest {
                         ControllerManagerConfig.of("s", "ca"),
                         new FixedMembers(List.of()),
                         _ -> new CompletableFuture<>(),
-                        () -> new Health("s", new TreeMap<>(), false),
+                        new HealthFeed(Health.initial("s")),
                         user ->
                                 new ApiClient(
                                         new RecordingTransport(
