@@ -22,6 +22,7 @@ import io.trireme.store.ratis.leader.Followers;
 import io.trireme.store.ratis.leader.LeaderChannel;
 import io.trireme.store.ratis.leader.LeaderHistory;
 import io.trireme.store.ratis.leader.OwnDivision;
+import io.trireme.store.ratis.leader.RatisInternals;
 import io.trireme.store.ratis.leader.ServerShutdown;
 import io.trireme.store.ratis.leader.Standings;
 import io.trireme.store.ratis.membership.Admission;
@@ -163,6 +164,7 @@ final class RaftMember implements AutoCloseable {
                             .setStateMachine(stateMachine.apply(rpc.followers(), changed))
                             .build();
             server.start();
+            RatisInternals.stopPauseMonitor(server);
             if (!start.hasLog() && !start.waits()) {
                 start.enrollment().keepTakingPart(folder);
             }

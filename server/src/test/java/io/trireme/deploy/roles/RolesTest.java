@@ -1,5 +1,4 @@
 package io.trireme.deploy.roles;
-import io.trireme.store.watch.HealthFeed;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -23,6 +22,7 @@ import io.trireme.deploy.loopback.LoopbackTransport;
 import io.trireme.deploy.scheduling.BuiltInScheduler;
 import io.trireme.deploy.store.FixedMembers;
 import io.trireme.store.health.Health;
+import io.trireme.store.watch.HealthFeed;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

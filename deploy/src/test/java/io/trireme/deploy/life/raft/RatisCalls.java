@@ -71,6 +71,7 @@ public final class RatisCalls {
     @Replaces({
         STORE + "statemachine.StoreStateMachine#stopCacheEviction",
         STORE + "statemachine.BackgroundWork#applied",
+        STORE + "leader.RatisInternals#stopPauseMonitor",
         STORE + "rows.Pace#nextStep"
     })
     public static void skip(Object receiver) {}

@@ -13,6 +13,7 @@ import java.lang.reflect.Method;
  */
 @SuppressWarnings("ImmutableEnumChecker") // a Field or Method does not change once it is accessible
 public enum PrivateMember {
+    PAUSE_MONITOR(field("impl.RaftServerProxy", "pauseMonitor")),
     SERVER_STATE(field("impl.RaftServerImpl", "state")),
     GET_ROLE(method("impl.RaftServerImpl", "getRole")),
     CHANGE_TO_CANDIDATE(method("impl.RaftServerImpl", "changeToCandidate", boolean.class)),

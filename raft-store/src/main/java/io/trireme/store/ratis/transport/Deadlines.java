@@ -1,28 +1,31 @@
 package io.trireme.store.ratis.transport;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
-
-import org.apache.ratis.thirdparty.io.netty.util.HashedWheelTimer;
-import org.apache.ratis.thirdparty.io.netty.util.Timeout;
-import org.apache.ratis.thirdparty.io.netty.util.Timer;
-
+import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 
 /**
- * Time limits for what hardly ever takes so long. A limit by the JDK, of a future or of a thread
- * that waits, wakes a timer's thread whenever it is set, which costs a write as much as a message
- * does. These are looked through together, and so end a future by up to {@link #TICK_MILLIS} late.
+ * Time limits that are rarely reached. A limit of the JDK wakes a timer's thread whenever it is
+ * set, which costs a write as much as a message does. One thread checks these together: once a
+ * second, and every {@link #TICK} while one is near. A future can so fail one tick late.
  */
 public final class Deadlines {
-    private static final long TICK_MILLIS = 100;
+    private static final Duration TICK = Duration.ofMillis(100);
+    private static final long NEAR_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private static final Timer TIMER =
-            new HashedWheelTimer(
-                    Thread.ofPlatform().daemon().name("store-deadlines").factory(),
-                    TICK_MILLIS,
-                    MILLISECONDS);
+    private static final Set<Limit> PENDING = ConcurrentHashMap.newKeySet();
+
+    /** Whether a near limit was set since the last check. */
+    private static final AtomicBoolean HURRIED = new AtomicBoolean();
+
+    private static final Thread THREAD =
+            Thread.ofPlatform().daemon().name("store-deadlines").start(Deadlines::run);
+
+    private record Limit(CompletableFuture<?> future, long endNanos) {}
 
     private Deadlines() {}
 
@@ -34,13 +37,42 @@ public final class Deadlines {
      */
     public static <T> CompletableFuture<T> limit(CompletableFuture<T> future, long nanos) {
         if (!future.isDone()) {
-            Timeout timeout =
-                    TIMER.newTimeout(
-                            _ -> future.completeExceptionally(new TimeoutException()),
-                            nanos,
-                            NANOSECONDS);
-            var _ = future.whenComplete((_, _) -> timeout.cancel());
+            var limit = new Limit(future, System.nanoTime() + Math.min(nanos, Long.MAX_VALUE / 2));
+            PENDING.add(limit);
+            var _ = future.whenComplete((_, _) -> PENDING.remove(limit));
+            if (nanos < NEAR_NANOS && !HURRIED.getAndSet(true)) {
+                LockSupport.unpark(THREAD);
+            }
         }
         return future;
+    }
+
+    private static void run() {
+        while (true) {
+            boolean hurried = HURRIED.getAndSet(false);
+            if (expire() || hurried) {
+                try {
+                    Thread.sleep(TICK);
+                } catch (InterruptedException _) {
+                    // A future's callback has interrupted this thread, which all members need.
+                }
+            } else if (!Thread.interrupted() && !HURRIED.get()) {
+                LockSupport.parkNanos(NEAR_NANOS);
+            }
+        }
+    }
+
+    /** Fails the futures that are late, and returns whether any limit was near. */
+    private static boolean expire() {
+        long now = System.nanoTime();
+        boolean near = false;
+        for (Limit limit : PENDING) {
+            long left = limit.endNanos() - now;
+            near |= left < NEAR_NANOS;
+            if (left <= 0) {
+                limit.future().completeExceptionally(new TimeoutException());
+            }
+        }
+        return near;
     }
 }

@@ -16,6 +16,7 @@ final class PrivateMemberTest {
     void membersAreDeclaredAsTheirCallersExpect() {
         assertEquals(
                 """
+                private final JvmPauseMonitor pauseMonitor
                 private final ServerState state
                 RoleInfo getRole()
                 synchronized void changeToCandidate(boolean)
