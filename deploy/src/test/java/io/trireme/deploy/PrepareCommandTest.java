@@ -49,6 +49,15 @@ final class PrepareCommandTest {
     }
 
     @Test
+    void rightToFoundExpiresUnlessThatIsTurnedOff() throws Exception {
+        assertTrue(secrets.foundingDeadline().isPresent());
+        assertEquals(0, new CommandRun().run("prepare", directory + "/lab", "--create-within=0"));
+        assertEquals(
+                Optional.empty(),
+                PreparedSecrets.read(directory.resolve("lab/server.secrets")).foundingDeadline());
+    }
+
+    @Test
     void mistypedAddressIsRejected() {
         assertEquals(
                 78,

@@ -24,6 +24,8 @@ final class PreparedSecretsIT {
             String first = " --server-addresses=" + address(FIRST);
             String init = "trireme init --no-agent --secrets-file=old/server.secrets" + first;
             String worker = "trireme join --worker --dry-run" + first + InstallIT.NO_EVICTION;
+            succeed(FIRST, "trireme prepare late --create-within=1s");
+            assertRejected(FIRST, init.replace("old/", "late/"), "create a cluster only until");
             succeed(FIRST, "trireme prepare old; " + init + "; trireme backup create early.backup");
 
             String token = succeed(FIRST, "cut -d. -f1 old/worker.token");
@@ -50,10 +52,14 @@ final class PreparedSecretsIT {
     }
 
     private void assertOutdated(String commandLine) throws Exception {
-        var result = machines.type(THIRD, inSharedDirectory(commandLine));
+        assertRejected(THIRD, commandLine, "older than a CA rotation");
+    }
+
+    private void assertRejected(String machine, String commandLine, String cause) throws Exception {
+        var result = machines.type(machine, inSharedDirectory(commandLine));
         assertEquals(78, result.exit(), result::describe);
-        assertTrue(result.err().contains("older than a CA rotation"), result::describe);
-        succeed(THIRD, "test ! -e /etc/trireme/install.json");
+        assertTrue(result.err().contains(cause), result::describe);
+        succeed(machine, "test ! -e /etc/trireme/install.json");
     }
 
     private String address(String machine) throws Exception {

@@ -24,6 +24,7 @@ import picocli.CommandLine.Parameters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -72,6 +73,15 @@ public final class PrepareCommand implements Callable<Integer> {
                     "as root on a server: write files that join its cluster and never create one, with a new worker's token")
     private boolean existing;
 
+    @Option(
+            names = "--create-within",
+            paramLabel = "DURATION",
+            defaultValue = "24h",
+            converter = WaitOption.Converter.class,
+            description =
+                    "after this time the files only join a cluster; 0 for no limit (default: ${DEFAULT-VALUE})")
+    private Duration createWithin;
+
     @Option(names = "--dry-run", description = "print the plan, and change nothing")
     private boolean dryRun;
 
@@ -104,7 +114,11 @@ public final class PrepareCommand implements Callable<Integer> {
         var secrets =
                 existing
                         ? PreparedSecrets.ofServer(ownServer().pkiDir())
-                        : PreparedSecrets.generate(now);
+                        : PreparedSecrets.generate(now)
+                                .withFoundingDeadline(
+                                        createWithin.isZero()
+                                                ? Optional.empty()
+                                                : Optional.of(now.plus(createWithin)));
         if (dryRun) {
             return display.dryRun(
                     directory.toString(),

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.Set;
@@ -41,12 +42,19 @@ import javax.net.ssl.SSLContext;
  *
  * @param files some of the {@link SharedSecrets}
  * @param workerToken for the first server to store; empty if the cluster is older than the file
+ * @param foundingDeadline the end of the right to found a cluster; empty if it has none
  */
-public record PreparedSecrets(SharedSecrets files, Optional<BootstrapToken> workerToken) {
+public record PreparedSecrets(
+        SharedSecrets files,
+        Optional<BootstrapToken> workerToken,
+        Optional<Instant> foundingDeadline) {
     private static final String PREFIX = "trireme-secrets-1.";
     private static final int SIZE_MAX_BYTES = 1 << 20;
 
-    private record Stored(SortedMap<String, String> files, Optional<String> workerToken) {}
+    private record Stored(
+            SortedMap<String, String> files,
+            Optional<String> workerToken,
+            Optional<Instant> foundingDeadline) {}
 
     /** The secrets of a new cluster. */
     public static PreparedSecrets generate(Instant now) throws IOException {
@@ -56,7 +64,8 @@ public record PreparedSecrets(SharedSecrets files, Optional<BootstrapToken> work
                     RecoveryKey.generate().write(RecoveryKey.file(pki));
                     return new PreparedSecrets(
                             SharedSecrets.readPresent(pki),
-                            Optional.of(BootstrapToken.generate(new SecureRandom())));
+                            Optional.of(BootstrapToken.generate(new SecureRandom())),
+                            Optional.empty());
                 });
     }
 
@@ -64,7 +73,7 @@ public record PreparedSecrets(SharedSecrets files, Optional<BootstrapToken> work
     public static PreparedSecrets ofServer(Path pkiDir) throws IOException {
         var files = new TreeMap<>(SharedSecrets.read(pkiDir).files());
         files.keySet().retainAll(Set.of("ca.crt", "ca.key"));
-        return new PreparedSecrets(new SharedSecrets(files), Optional.empty());
+        return new PreparedSecrets(new SharedSecrets(files), Optional.empty(), Optional.empty());
     }
 
     /** Ignores white space. No error quotes the file. */
@@ -92,11 +101,14 @@ public record PreparedSecrets(SharedSecrets files, Optional<BootstrapToken> work
                 JsonMapper.shared()
                         .readValue(Base64.getUrlDecoder().decode(parts[0]), Stored.class);
         return new PreparedSecrets(
-                new SharedSecrets(stored.files()), stored.workerToken().map(BootstrapToken::parse));
+                new SharedSecrets(stored.files()),
+                stored.workerToken().map(BootstrapToken::parse),
+                stored.foundingDeadline());
     }
 
     public String text() {
-        var stored = new Stored(files.files(), workerToken.map(BootstrapToken::text));
+        var stored =
+                new Stored(files.files(), workerToken.map(BootstrapToken::text), foundingDeadline);
         String body =
                 Base64.getUrlEncoder()
                         .withoutPadding()
@@ -106,6 +118,20 @@ public record PreparedSecrets(SharedSecrets files, Optional<BootstrapToken> work
 
     boolean canFound() {
         return workerToken.isPresent();
+    }
+
+    public PreparedSecrets withFoundingDeadline(Optional<Instant> deadline) {
+        return new PreparedSecrets(files, workerToken, deadline);
+    }
+
+    /** Says why it is too late to found a cluster. The file still joins one. */
+    Optional<String> findFoundingObstacle(Instant now) {
+        return foundingDeadline
+                .filter(now::isAfter)
+                .map(
+                        deadline ->
+                                "the secrets file could create a cluster only until "
+                                        + deadline.truncatedTo(ChronoUnit.SECONDS));
     }
 
     public CaHash caHash() throws IOException {

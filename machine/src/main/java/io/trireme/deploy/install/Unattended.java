@@ -56,7 +56,10 @@ public record Unattended(Machine machine, MachineSpec spec, List<HostPort> serve
                         servers,
                         spec.address(),
                         init && mayFound(secrets)
-                                ? " If all of them are empty, it would create the cluster."
+                                ? secrets.findFoundingObstacle(machine.now())
+                                        .map(" It would create no cluster: %s."::formatted)
+                                        .orElse(
+                                                " If all of them are empty, it would create the cluster.")
                                 : "");
     }
 
@@ -87,6 +90,7 @@ public record Unattended(Machine machine, MachineSpec spec, List<HostPort> serve
         if (existing.isPresent()) {
             joinThrough(existing.get(), secrets);
         } else {
+            requireInTime(secrets);
             new Init(machine, spec, Optional.empty()).found(secrets, tokenLifetime);
         }
         return existing.isEmpty();
@@ -150,6 +154,16 @@ public record Unattended(Machine machine, MachineSpec spec, List<HostPort> serve
                 && !ClusterTokens.caHash(server.get().clientCa()).equals(secrets.caHash())) {
             throw new ConfigException(
                     "the secrets file is not for this machine's cluster, or is older than a CA rotation; `trireme prepare --existing DIR` writes a current one");
+        }
+    }
+
+    /** An old file's cluster may live on in unlisted servers that are off or unreachable. */
+    private void requireInTime(PreparedSecrets secrets) throws IOException {
+        Optional<String> obstacle = secrets.findFoundingObstacle(machine.now());
+        if (obstacle.isPresent() && !isFounder()) {
+            throw new ConfigException(
+                    "found no server to join, and %s. Nothing was changed; add the cluster's other servers to --server-addresses, or run `trireme prepare` again for a new cluster"
+                            .formatted(obstacle.get()));
         }
     }
 
@@ -229,8 +243,8 @@ public record Unattended(Machine machine, MachineSpec spec, List<HostPort> serve
     }
 
     /**
-     * A member at this empty machine's address has lost its log and its vote, so it must join anew.
-     * A namesake at another address may be alive, and stays.
+     * A member at this empty machine's address has lost its log and its vote, so it must join
+     * again. A namesake at another address may be alive, and stays.
      */
     private void removeFormerMember(JoinClient admin) throws IOException, InterruptedException {
         var own =

@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -402,6 +403,21 @@ final class MachineCleanupTest {
                 ConfigException.class,
                 "including this machine's 192.0.2.11",
                 () -> unlisted.plan(secrets, false));
+    }
+
+    @Test
+    void secretsFileFoundsOnlyUntilItsDeadline() throws Exception {
+        var deadline = Instant.parse("2030-01-02T03:04:05Z");
+        String text =
+                PreparedSecrets.generate(machine.now())
+                        .withFoundingDeadline(Optional.of(deadline))
+                        .text();
+        var secrets = PreparedSecrets.read(Files.writeString(root.resolve("secrets"), text));
+
+        assertEquals(Optional.empty(), secrets.findFoundingObstacle(deadline));
+        assertEquals(
+                Optional.of("the secrets file could create a cluster only until " + deadline),
+                secrets.findFoundingObstacle(deadline.plusSeconds(1)));
     }
 
     @Test
