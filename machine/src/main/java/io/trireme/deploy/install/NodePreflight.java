@@ -111,8 +111,8 @@ final class NodePreflight {
         if (Files.isDirectory(stock)
                 && MachineFiles.hasContent(stock)
                 && !realPath(stock).startsWith(realPath(agentData))) {
-            checks.fail(
-                    "%1$s has another kubelet's files, so no CSI driver or device plugin could register; stop that kubelet, and run: mv %1$s %1$s.old"
+            checks.warn(
+                    "%1$s has another kubelet's files, so no CSI driver or device plugin can register there; stop that kubelet, and run: mv %1$s %1$s.old"
                             .formatted(stock));
         }
     }

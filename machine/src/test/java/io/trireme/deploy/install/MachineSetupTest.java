@@ -114,15 +114,17 @@ final class MachineSetupTest {
     }
 
     @Test
-    void anotherKubeletsDirectoryMustBeEmpty() throws IOException {
-        var checks = new Preflight(_ -> {});
+    void anotherKubeletsFilesGiveAWarning() throws IOException {
+        var warnings = new ArrayList<String>();
+        var checks = new Preflight(warnings::add);
         Path stock = Files.createDirectory(root.resolve("kubelet"));
         new NodePreflight(checks).checkKubeletDirectory(stock, root.resolve("agent"));
-        checks.requirePassed();
+        assertEquals(List.of(), warnings);
 
         Files.createDirectory(stock.resolve("pods"));
         new NodePreflight(checks).checkKubeletDirectory(stock, root.resolve("agent"));
-        assertFails(RuntimeException.class, "mv " + stock, checks::requirePassed);
+        checks.requirePassed();
+        assertTrue(warnings.getFirst().contains("mv " + stock), warnings::toString);
     }
 
     @Test
