@@ -244,23 +244,13 @@ public final class JoinRoutes {
     }
 
     /**
-     * The names by which clients reached an imported API server on a Node's machine. Unlike its
-     * addresses, a node cannot set the role itself.
+     * The name by which clients reached an imported API server on a Node's machine. A node cannot
+     * set its name or this role. It reports its own addresses, so those are not certified.
      */
     static Stream<String> takenOverNames(JsonNode node) {
-        if (!node.at("/metadata/labels").has("node-role.kubernetes.io/control-plane")) {
-            return Stream.empty();
-        }
-        return Stream.concat(
-                Stream.of(node.at("/metadata/name").asString()),
-                node.at("/status/addresses")
-                        .valueStream()
-                        .filter(one -> one.path("type").asString("").equals("ExternalIP"))
-                        .flatMap(
-                                one ->
-                                        IpAddress.findStrict(one.path("address").asString(""))
-                                                .stream())
-                        .map(IpAddress::canonical));
+        return node.at("/metadata/labels").has("node-role.kubernetes.io/control-plane")
+                ? Stream.of(node.at("/metadata/name").asString())
+                : Stream.empty();
     }
 
     private static String canonical(String host) {

@@ -15,13 +15,13 @@ final class JoinApiTest {
     }
 
     @Test
-    void serverKeepsTheNamesOfAControlPlaneNode() {
+    void serverKeepsTheNameOfAControlPlaneNodeButNoAddressThatItReported() {
         String node =
                 """
     {"metadata":{"name":"cp2","labels":{"node-role.kubernetes.io/%s":""}},
      "status":{"addresses":[{"type":"ExternalIP","address":"203.0.113.2"},{"type":"Hostname","address":"other"}]}}""";
         assertEquals(
-                List.of("cp2", "203.0.113.2"),
+                List.of("cp2"),
                 JoinRoutes.takenOverNames(JoinApi.JSON.readTree(node.formatted("control-plane")))
                         .toList());
         assertEquals(
