@@ -47,7 +47,7 @@ final class AdmissionFile {
         try {
             var _ = AdmissionConfigFile.read(copy);
         } catch (IllegalArgumentException e) {
-            throw new ConfigException(e.getMessage().replace(copy.toString(), file.toString()), e);
+            throw new ConfigException(file + ": " + e.getMessage(), e);
         }
         return copy;
     }

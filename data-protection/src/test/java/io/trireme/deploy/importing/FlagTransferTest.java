@@ -116,6 +116,14 @@ final class FlagTransferTest {
     }
 
     @Test
+    void invalidAdmissionFileIsNamed() throws IOException {
+        Path file = Files.writeString(directory.resolve("admission.yaml"), "kind: Other");
+        old.apiServer("--admission-control-config-file=/etc/kubernetes/admission.yaml");
+        old.planKubeadm();
+        assertTrue(old.lost().getFirst().contains(file + ": "), old.lost()::toString);
+    }
+
+    @Test
     void kubeadmClusterWithUnknownFlagsNeedsConsent() throws IOException {
         old.configMap(
                 "kubeadm-config", "ClusterConfiguration", "networking: {podSubnet: 10.8.0.0/16}");
