@@ -190,7 +190,8 @@ run_all_tests() {
   [[ $groups != *systemd* && $groups != *kubeadm* && $groups != *ceph* && $groups != *arm64* ]] || [ "$(id -u)" != 0 ] || need mmdebstrap "it builds Debian machines" mmdebstrap
   # Debian has no S3 server and no Helm, and not everybody has micromamba.
   PATH=$PATH:$PWD/target/tools/minio/bin:$PWD/target/tools/helm/bin
-  (need_from_conda_forge helm kubernetes-helm) || exclude helm
+  [[ $groups == *'!helm'* ]] || (need_from_conda_forge helm kubernetes-helm) ||
+    echo "trireme: the tests of charts will fail without helm; -Dgroups='!helm' leaves them out" >&2
   (need_from_conda_forge minio minio-server) || exclude minio
   [ "$(id -u)" = 0 ] || exclude root
   start lint build/lint
@@ -208,16 +209,15 @@ run_all_tests() {
 }
 
 name_left_out() {
-  local program sources="*${quick:+Test}.java"
+  local sources="*${quick:+Test}.java"
   left_out "because the recordings of Kubernetes are not in the repository (docs/development/testing.md)" \
     'no recordings' . -maxdepth 4 -name 'TEST-*.xml' -newer "$results/build.log"
   if [[ $groups == *'!root'* ]]; then
     left_out "because namespaces, mounts and containers need root" '@Tag("root")' ./*/src/test -name "$sources"
   fi
-  for program in helm minio; do
-    [[ $groups == *"!$program"* ]] || continue
-    left_out "because $program is missing, and micromamba did not install it" "@Tag(\"$program\")" ./*/src/test -name "$sources"
-  done
+  if [[ $groups == *'!minio'* ]]; then
+    left_out "because minio is missing, and micromamba did not install it" '@Tag("minio")' ./*/src/test -name "$sources"
+  fi
   if [ -n "$quick" ]; then
     left_out "because they need Linux or another program" '@Tag("linux")' ./*/src/test -name "$sources"
     echo "trireme: left out to save time: integration tests (*IT), linters and most simulation seeds"
