@@ -6,15 +6,11 @@ import static io.trireme.chaos.nodes.SystemdMachines.NAMES;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -28,26 +24,7 @@ final class AnsibleIT {
     private static final String FIRST = "machine-1";
     private static final List<String> REVERSED = List.of(WORKER, "machine-3", "machine-2", FIRST);
 
-    private SystemdMachines machines;
-    private CloudMachines cloud;
-
-    @BeforeEach
-    @Timeout(value = 20, unit = TimeUnit.MINUTES)
-    void prepare(@TempDir Path work) throws Exception {
-        machines = SystemdMachines.open();
-        cloud = CloudMachines.on(machines, work);
-    }
-
-    @AfterEach
-    void powerOff(TestInfo test) throws Exception {
-        try (var running = machines) {
-            running.copyJournals(
-                    Path.of(
-                            "target",
-                            "systemd-logs",
-                            test.getTestMethod().orElseThrow().getName()));
-        }
-    }
+    @RegisterExtension final CloudMachines cloud = new CloudMachines();
 
     @Test
     void roleInstallsThenChangesNothingThenReplacesTheFirstServer() throws Exception {
@@ -58,7 +35,7 @@ final class AnsibleIT {
 
         assertEquals(List.of(), play());
 
-        machines.destroy(FIRST);
+        cloud.machines().destroy(FIRST);
         boot(FIRST, userData);
         assertEquals(List.of(FIRST), play());
         assertEquals(id, cloud.requireCluster(FIRST, 4));
@@ -69,7 +46,7 @@ final class AnsibleIT {
     /** Returns user data that lets the controller log in. */
     private String startController() throws Exception {
         boot(CONTROLLER, "#cloud-config\ndisable_root: false\n");
-        String project = machines.file(CONTROLLER, "/root/ansible").toString();
+        String project = cloud.machines().file(CONTROLLER, "/root/ansible").toString();
         Programs.HOST.output("cp", "-r", cloud.packaged("share/ansible").toString(), project);
         Programs.HOST.output(
                 "cp", "-rL", cloud.work() + "/secrets", cloud.work() + "/www/trireme.deb", project);
@@ -105,7 +82,7 @@ final class AnsibleIT {
 
     private void boot(String machine, String userData) throws Exception {
         cloud.createDisk(machine, userData);
-        machines.bootWithFailures(machine);
+        cloud.machines().bootWithFailures(machine);
         cloud.awaitCloudInit(machine);
     }
 

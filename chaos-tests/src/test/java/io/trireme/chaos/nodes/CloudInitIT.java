@@ -8,17 +8,13 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -33,32 +29,13 @@ final class CloudInitIT {
     private static final String SECOND = "machine-2";
     private static final String THIRD = "machine-3";
 
-    private SystemdMachines machines;
-    private CloudMachines cloud;
-
-    @BeforeEach
-    @Timeout(value = 20, unit = TimeUnit.MINUTES)
-    void prepare(@TempDir Path work) throws Exception {
-        machines = SystemdMachines.open();
-        cloud = CloudMachines.on(machines, work);
-    }
-
-    @AfterEach
-    void powerOff(TestInfo test) throws Exception {
-        try (var running = machines) {
-            running.copyJournals(
-                    Path.of(
-                            "target",
-                            "systemd-logs",
-                            test.getTestMethod().orElseThrow().getName()));
-        }
-    }
+    @RegisterExtension final CloudMachines cloud = new CloudMachines();
 
     @Test
     void serversThatBootAtOnceFormOneCluster() throws Exception {
         atOnce(NAMES, this::createDisk);
         long start = System.nanoTime();
-        atOnce(NAMES, machines::bootWithFailures);
+        atOnce(NAMES, cloud.machines()::bootWithFailures);
         atOnce(NAMES, cloud::awaitCloudInit);
         printTime("packages installed", start);
         atOnce(NAMES, this::awaitSetUp);
@@ -74,11 +51,11 @@ final class CloudInitIT {
         atOnce(reversed, this::createDisk);
         var early = reversed.subList(0, 3);
         for (String machine : early) {
-            machines.bootWithFailures(machine);
+            cloud.machines().bootWithFailures(machine);
         }
         atOnce(early, cloud::awaitCloudInit);
         atOnce(early, machine -> awaitLog(machine, "Waiting for a ready server"));
-        machines.bootWithFailures(FIRST);
+        cloud.machines().bootWithFailures(FIRST);
         cloud.awaitCloudInit(FIRST);
         atOnce(List.of(FIRST, SECOND), this::cutPowerDuringSetup);
         atOnce(reversed, this::awaitSetUp);
@@ -88,19 +65,19 @@ final class CloudInitIT {
                 "kubectl create configmap before; ! journalctl -t trireme-setup | grep -e --token");
         assertEquals(
                 Files.readString(cloud.work().resolve("secrets/recovery.key")),
-                Files.readString(machines.file(THIRD, "/etc/trireme/pki/recovery.key")));
+                Files.readString(cloud.machines().file(THIRD, "/etc/trireme/pki/recovery.key")));
 
-        atOnce(List.of(FIRST, WORKER), machines::destroy);
+        atOnce(List.of(FIRST, WORKER), cloud.machines()::destroy);
         blackholeToFirst("add");
         atOnce(
                 List.of(FIRST, WORKER),
                 machine -> {
                     createDisk(machine);
-                    machines.bootWithFailures(machine);
+                    cloud.machines().bootWithFailures(machine);
                     cloud.awaitCloudInit(machine);
                 });
         awaitLog(FIRST, "to confirm that they are empty");
-        assertFalse(Files.exists(machines.file(FIRST, "/etc/trireme")));
+        assertFalse(Files.exists(cloud.machines().file(FIRST, "/etc/trireme")));
         blackholeToFirst("delete");
         awaitLog(WORKER, "kubectl delete node " + WORKER);
         cloud.type(SECOND, "kubectl delete node " + WORKER);
@@ -113,9 +90,12 @@ final class CloudInitIT {
 
     private void cutPowerDuringSetup(String server) throws Exception {
         await().atMost(CloudMachines.LIMIT)
-                .until(() -> Files.exists(machines.file(server, "/etc/trireme/server.yaml")));
-        machines.cutPower(server);
-        machines.bootWithFailures(server);
+                .until(
+                        () ->
+                                Files.exists(
+                                        cloud.machines().file(server, "/etc/trireme/server.yaml")));
+        cloud.machines().cutPower(server);
+        cloud.machines().bootWithFailures(server);
     }
 
     private void createDisk(String machine) throws IOException, InterruptedException {
@@ -159,7 +139,11 @@ final class CloudInitIT {
     private void awaitSetUp(String machine) {
         await("the setup of " + machine)
                 .atMost(CloudMachines.LIMIT)
-                .until(() -> Files.notExists(machines.file(machine, "/etc/trireme-setup/secret")));
+                .until(
+                        () ->
+                                Files.notExists(
+                                        cloud.machines()
+                                                .file(machine, "/etc/trireme-setup/secret")));
     }
 
     private void awaitLog(String machine, String text) {

@@ -5,6 +5,10 @@ import static io.trireme.chaos.nodes.SystemdMachines.NAMES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -17,7 +21,7 @@ import java.time.Duration;
  * {@link SystemdMachines} with a cloud image, a web server with packages, and an operator who has
  * unpacked the .deb of {@code -Dinstall.deb} and run {@code trireme prepare}.
  */
-record CloudMachines(SystemdMachines machines, Path image, Path work) {
+final class CloudMachines implements BeforeEachCallback, AfterEachCallback {
     static final String URL = "http://" + SystemdMachines.GATEWAY;
     static final String WORKER = "machine-4";
     static final Duration LIMIT = Duration.ofMinutes(12);
@@ -26,7 +30,14 @@ record CloudMachines(SystemdMachines machines, Path image, Path work) {
     static final String NO_EVICTION =
             "agent-arg: [--eviction-hard=, --image-gc-high-threshold=100]";
 
-    static CloudMachines on(SystemdMachines machines, Path work) throws Exception {
+    private SystemdMachines machines;
+    private Path image;
+    private Path work;
+
+    @Override
+    public void beforeEach(ExtensionContext test) throws Exception {
+        work = Files.createTempDirectory("trireme-cloud-");
+        machines = SystemdMachines.open();
         String deb = System.getProperty("install.deb");
         assertNotNull(deb, "run `./trireme package deb`, and pass its file as -Dinstall.deb");
         Path built =
@@ -47,13 +58,32 @@ record CloudMachines(SystemdMachines machines, Path image, Path work) {
         Files.createSymbolicLink(work.resolve("www/trireme.deb"), Path.of(deb).toAbsolutePath());
         var _ = machines.startOnLan("busybox", "httpd", "-f", "-h", work + "/www");
         Programs.HOST.output("dpkg-deb", "-x", deb, work.toString());
-        var cloud = new CloudMachines(machines, built.resolve("root"), work);
+        image = built.resolve("root");
         Programs.HOST.output(
-                cloud.packaged("bin/trireme").toString(),
+                packaged("bin/trireme").toString(),
                 "prepare",
                 work + "/secrets",
                 "--api-address=" + SystemdMachines.address("machine-3"));
-        return cloud;
+    }
+
+    @Override
+    public void afterEach(ExtensionContext test) throws Exception {
+        try (var running = machines) {
+            if (running != null) {
+                running.copyJournals(
+                        Path.of("target", "systemd-logs", test.getRequiredTestMethod().getName()));
+            }
+        } finally {
+            Programs.HOST.output("rm", "-r", work.toString());
+        }
+    }
+
+    SystemdMachines machines() {
+        return machines;
+    }
+
+    Path work() {
+        return work;
     }
 
     Path packaged(String file) {
