@@ -105,6 +105,50 @@ public final class Commands {
         }
     }
 
+    /**
+     * Starts a program that reads commands, and returns once it has responded to the first ones.
+     * Its input stays open, so it runs until the caller destroys it or this process ends.
+     *
+     * @param reply the beginning of the expected line of output
+     * @throws CommandException if the program reports an error first, or takes 30 seconds
+     */
+    Process startSession(List<String> argv, String input, String reply)
+            throws InterruptedException {
+        Process process = start(builder(argv).redirectErrorStream(true));
+        boolean started = false;
+        try {
+            var _ =
+                    inBackground(
+                            () -> {
+                                process.outputWriter(UTF_8).append(input).flush();
+                                return null;
+                            });
+            Future<String> response =
+                    inBackground(
+                            () ->
+                                    process.inputReader(UTF_8)
+                                            .lines()
+                                            .filter(
+                                                    line ->
+                                                            line.startsWith(reply)
+                                                                    || line.contains("Error"))
+                                            .findFirst()
+                                            .orElse("it has exited"));
+            String line = await(response, System.nanoTime() + DEFAULT_TIMEOUT.toNanos());
+            started = line.startsWith(reply);
+            if (!started) {
+                throw new CommandException(String.join(" ", argv) + ": " + line);
+            }
+            return process;
+        } catch (TimeoutException | ExecutionException e) {
+            throw new CommandException(String.join(" ", argv) + " did not respond", e);
+        } finally {
+            if (!started) {
+                process.toHandle().destroyForcibly();
+            }
+        }
+    }
+
     /** The exception for a result that the caller of {@link #execute} does not accept. */
     public static CommandException failure(List<String> argv, Result result) {
         String stderr = result.stderr().strip();
@@ -121,10 +165,7 @@ public final class Commands {
      * nftables script can be a valid script that flushes a table and does not fill it again.
      */
     private Process start(List<String> argv, byte[] stdin) {
-        var builder = new ProcessBuilder(Stream.concat(prefix.stream(), argv.stream()).toList());
-        // Callers match error messages, so these must not be translated.
-        builder.environment().put("LC_ALL", "C");
-        builder.environment().putAll(environment);
+        ProcessBuilder builder = builder(argv);
         if (stdin.length <= ATOMIC_PIPE_BYTES) {
             Process process = start(builder);
             write(process.getOutputStream(), stdin);
@@ -142,6 +183,14 @@ public final class Commands {
                         "cannot store the input of " + argv.getFirst() + " in a temporary file", e);
             }
         }
+    }
+
+    private ProcessBuilder builder(List<String> argv) {
+        var builder = new ProcessBuilder(Stream.concat(prefix.stream(), argv.stream()).toList());
+        // Callers match error messages, so these must not be translated.
+        builder.environment().put("LC_ALL", "C");
+        builder.environment().putAll(environment);
+        return builder;
     }
 
     private static Process startFromFile(ProcessBuilder builder, byte[] stdin, Path directory)

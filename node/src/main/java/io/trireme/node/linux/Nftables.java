@@ -36,6 +36,23 @@ public final class Nftables {
         commands.run(List.of("nft", "-f", "-"), script, TIMEOUT);
     }
 
+    /**
+     * Creates a table that {@code flush ruleset} spares, because it belongs to the returned
+     * process. The kernel deletes it when that process ends.
+     *
+     * @param table family and name
+     * @throws CommandException if it is rejected, as before Linux 5.12
+     */
+    public Process createOwned(String table, String body) throws InterruptedException {
+        // Each line is one transaction. A success prints nothing, so a query follows.
+        String input =
+                "table %s { flags owner; %s }\ndescribe ct direction\n"
+                        .formatted(table, body.replace('\n', ';'));
+        // With a home directory, nft would save its input there.
+        return commands.startSession(
+                List.of("env", "HOME=/dev/null", "nft", "--interactive"), input, "ct expression");
+    }
+
     /** Has nft and the kernel validate a script without applying it, and returns their error. */
     public Optional<String> findError(String script) throws InterruptedException {
         var argv = List.of("nft", "--check", "-f", "-");

@@ -31,7 +31,8 @@ import java.util.stream.Stream;
  * the tunnel.
  *
  * <p>The table is also saved in a file, because after a reboot pods and the service proxy can start
- * before the Nodes are known.
+ * before the Nodes are known. While the agent runs, an {@link OwnedTable} with the same rules
+ * covers the time from a flush to its repair, so a packet must be able to pass the rules twice.
  */
 final class ClearTextGuard {
     /** The bit of a packet's mark that selects {@link Route#POD_TABLE}. */
@@ -45,68 +46,65 @@ final class ClearTextGuard {
      */
     private static final String TEMPLATE =
             """
-            add table $table
-            delete table $table
-            table $table {
-              define inside = { "$wg", "$bridge", "lo" }
-              define requests = 0x1000
-              define replies = 0x2000
-              set pods-$ip { type $type; flags interval; $pods }
-              set peers-$ip { type $type; $peers }
-              set own-$ip { type $type; $own }
-              chain arriving {
-                type filter hook prerouting priority -310;
-                iifname $inside accept
-                $ip saddr @pods-$ip counter drop
-                $ip daddr @pods-$ip iifgroup != 116 counter drop
-              }
-              chain steer {
-                ct direction original ct status dnat $ip daddr @peers-$ip ct mark set ct mark | $requests
-                ct direction original ct mark & $requests != 0 meta mark set meta mark | $mark
-                ct direction reply ct mark & $replies != 0 meta mark set meta mark | $mark
-              }
-              chain prerouting {
-                type filter hook prerouting priority -50;
-                iifname "$wg" ct direction original $ip saddr @peers-$ip ct mark set ct mark | $replies
-                goto steer
-              }
-              chain node-ports {
-                tcp dport 30000-32767 tcp flags & (syn | ack) == syn ct mark set ct mark | $requests
-                meta l4proto { udp, sctp } th dport 30000-32767 ct mark set ct mark | $requests
-              }
-              chain output {
-                type route hook output priority -50;
-                ct state new $ip daddr @peers-$ip jump node-ports
-                goto steer
-              }
-              chain foreign-sources {
-                type nat hook postrouting priority 120;
-                oifname "$wg" $ip saddr != @pods-$ip $ip saddr != @own-$ip masquerade fully-random
-              }
-              chain leaving {
-                type filter hook postrouting priority 200;
-                oifname "$wg" tcp flags & syn == syn tcp option maxseg size set rt mtu
-                oifname $inside accept
-                meta mark & $mark != 0 counter drop
-                $ip daddr @pods-$ip counter drop
-                oifgroup 116 ct direction reply $ip daddr != @peers-$ip accept
-                $ip saddr @pods-$ip counter drop
-              }
+            define inside = { "$wg", "$bridge", "lo" }
+            define requests = 0x1000
+            define replies = 0x2000
+            set pods-$ip { type $type; flags interval; $pods }
+            set peers-$ip { type $type; $peers }
+            set own-$ip { type $type; $own }
+            chain arriving {
+              type filter hook prerouting priority -310;
+              iifname $inside accept
+              $ip saddr @pods-$ip counter drop
+              $ip daddr @pods-$ip iifgroup != 116 counter drop
+            }
+            chain steer {
+              ct direction original ct status dnat $ip daddr @peers-$ip ct mark set ct mark | $requests
+              ct direction original ct mark & $requests != 0 meta mark set meta mark | $mark
+              ct direction reply ct mark & $replies != 0 meta mark set meta mark | $mark
+            }
+            chain prerouting {
+              type filter hook prerouting priority -50;
+              iifname "$wg" ct direction original $ip saddr @peers-$ip ct mark set ct mark | $replies
+              goto steer
+            }
+            chain node-ports {
+              tcp dport 30000-32767 tcp flags & (syn | ack) == syn ct mark set ct mark | $requests
+              meta l4proto { udp, sctp } th dport 30000-32767 ct mark set ct mark | $requests
+            }
+            chain output {
+              type route hook output priority -50;
+              ct state new $ip daddr @peers-$ip jump node-ports
+              goto steer
+            }
+            chain foreign-sources {
+              type nat hook postrouting priority 120;
+              oifname "$wg" $ip saddr != @pods-$ip $ip saddr != @own-$ip masquerade fully-random
+            }
+            chain leaving {
+              type filter hook postrouting priority 200;
+              oifname "$wg" tcp flags & syn == syn tcp option maxseg size set rt mtu
+              oifname $inside accept
+              meta mark & $mark != 0 counter drop
+              $ip daddr @pods-$ip counter drop
+              oifgroup 116 ct direction reply $ip daddr != @peers-$ip accept
+              $ip saddr @pods-$ip counter drop
             }
             """
-                    .replace("$table", TABLE)
                     .replace("$wg", WIREGUARD)
                     .replace("$bridge", NetworkPlan.BRIDGE)
                     .replace("$mark", MARK);
 
     private final Nftables nftables;
     private final Path file;
+    private final OwnedTable copy;
     private String applied = "";
     private String saved = "";
 
     ClearTextGuard(Nftables nftables, Path directory) {
         this.nftables = nftables;
         this.file = directory.resolve("guard.nft");
+        this.copy = new OwnedTable(nftables, TABLE + "-copy");
     }
 
     void watch(KernelMonitor kernel, Runnable listener) {
@@ -141,16 +139,23 @@ final class ClearTextGuard {
 
     void sync(NodeNetwork self, WireGuardPlan plan, Consumer<String> changes)
             throws InterruptedException {
-        String script =
+        String body =
                 TEMPLATE.lines()
                         .flatMap(line -> expand(line, self, plan))
                         .collect(joining("\n", "", "\n"));
+        String script =
+                "add table %1$s\ndelete table %1$s\ntable %1$s {\n%2$s}\n".formatted(TABLE, body);
         if (!script.equals(applied) || !isLoaded()) {
             applied = "";
             nftables.apply(script);
             applied = script;
             changes.accept("table " + TABLE);
         }
+        copy.sync(body);
+    }
+
+    void removeCopy() throws InterruptedException {
+        copy.remove();
     }
 
     void save() throws IOException {

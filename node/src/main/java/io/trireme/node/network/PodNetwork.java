@@ -149,6 +149,7 @@ public final class PodNetwork implements AutoCloseable {
         tasks.close();
         try {
             thread.join();
+            guard.removeCopy();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

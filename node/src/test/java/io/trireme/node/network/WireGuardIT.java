@@ -242,6 +242,27 @@ final class WireGuardIT {
 
     @Test
     @Order(7)
+    void flushedNodeSendsNothingInClearBeforeItsRepair() throws Throwable {
+        var namespace = cluster.node(1).namespace();
+        eventually().until(() -> namespace.run("nft", "list", "tables").contains("-copy"));
+
+        // The service proxy may repair its table first.
+        proxies.getFirst().close();
+        namespace.run("nft", "flush ruleset");
+        proxies.set(0, TestProxy.open(cluster.context(cluster.node(1)), cluster.node(1)));
+        eventually().until(proxies.getFirst()::isForwarding);
+
+        assertNothingInClear(
+                () -> {
+                    for (String service : SERVICES) {
+                        call(cluster.node(1), service, 80);
+                    }
+                    call(cluster.node(1), cluster.node(2).ipv4(), NODE_PORTS.getLast());
+                });
+    }
+
+    @Test
+    @Order(8)
     void deletedNodeLosesAccess() throws Throwable {
         nodes.delete(nodes.require("", "node2"));
         eventually().until(() -> peers(1), List.of(key(3))::equals);

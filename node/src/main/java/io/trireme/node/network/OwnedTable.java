@@ -1,0 +1,55 @@
+package io.trireme.node.network;
+
+import io.trireme.node.linux.CommandException;
+import io.trireme.node.linux.Nftables;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Optional;
+
+/**
+ * An nftables table that no other program can remove, and that ends with the agent. Old kernels
+ * have no such tables, so a failure is only logged. For one thread.
+ */
+final class OwnedTable {
+    private static final Logger log = LoggerFactory.getLogger(OwnedTable.class);
+
+    private final Nftables nftables;
+    private final String table;
+    private Optional<Process> owner = Optional.empty();
+    private String applied = "";
+    private boolean failing;
+
+    OwnedTable(Nftables nftables, String table) {
+        this.nftables = nftables;
+        this.table = table;
+    }
+
+    /** A change is not atomic: the table is missing for a moment. */
+    void sync(String body) throws InterruptedException {
+        if (body.equals(applied) && owner.filter(Process::isAlive).isPresent()) {
+            return;
+        }
+        remove();
+        try {
+            owner = Optional.of(nftables.createOwned(table, body));
+            applied = body;
+        } catch (CommandException e) {
+            if (!failing) {
+                log.atWarn()
+                        .addKeyValue("table", table)
+                        .addKeyValue("cause", e.getMessage())
+                        .log("cannot protect a table against a flush");
+            }
+        }
+        failing = owner.isEmpty();
+    }
+
+    void remove() throws InterruptedException {
+        if (owner.isPresent()) {
+            owner.get().destroyForcibly().waitFor();
+            owner = Optional.empty();
+        }
+    }
+}
