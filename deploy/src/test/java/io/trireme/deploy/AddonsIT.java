@@ -144,7 +144,7 @@ final class AddonsIT {
         write("replaced.yaml", "{apiVersion: example.org/v1, kind: Absent, metadata: {name: a}}");
         assertContains(
                 "error: replaced.yaml:1: absent a: the cluster has no kind Absent",
-                cluster.addon(1, "add", file + "", "--name=replaced", "--yes"));
+                cluster.addon(1, "add", file + "", "--yes"));
         assertTrue(cluster.send("DELETE", MAPS + "replaced", "").success());
         cluster.create(MAPS, "metadata: {name: replaced, labels: {trireme.io/addon: replaced}}");
 
@@ -200,9 +200,9 @@ final class AddonsIT {
                                     + "---\n"
                                     + configMap("typo", "a").replace("\ndata", "\ndta"));
             assertContains("broken.yaml:6: ", cluster.addon(1, "add", broken + "", "--dry-run"));
-            assertContains("Nothing was changed", cluster.addon(1, "add", broken + "", "--yes"));
+            assertContains("Nothing was changed", cluster.addon(1, "add", broken + ""));
             assertFalse(cluster.addon(0, "list").contains("broken"));
-            cluster.addon(1, "add", broken + "", "--yes", "--no-validate");
+            cluster.addon(1, "add", broken + "", "--yes");
             cluster.addon(
                     0,
                     "add",
@@ -391,27 +391,63 @@ final class AddonsIT {
         cluster.addon(
                 0, "add", write("install.yaml", job.formatted("app:1")) + "", "-n=jobs", "--yes");
 
-        assertContains(
-                "it runs again",
-                cluster.addon(
-                        0, "add", write("install.yaml", job.formatted("app:2")) + "", "--yes"));
+        String path = "/apis/batch/v1/namespaces/jobs/jobs/check";
+        String pods = "/api/v1/namespaces/jobs/pods/";
+        eventually().until(() -> cluster.exists("/api/v1/namespaces/jobs/serviceaccounts/default"));
+        cluster.create(
+                pods,
+                """
+            metadata:
+              name: old
+              finalizers: [example.com/hold]
+              ownerReferences: [{apiVersion: batch/v1, kind: Job, name: check, uid: %s, blockOwnerDeletion: true}]
+            spec: {containers: [{name: c, image: 'app:1'}]}
+            """
+                        .formatted(cluster.get(path).at("/metadata/uid")));
         assertContains(
                 "image: Required value",
-                cluster.addon(
-                        1,
-                        "add",
-                        write("install.yaml", job.formatted("")) + "",
-                        "--yes",
-                        "--no-validate"));
-        assertContains(
-                "--name install to replace it",
-                cluster.addon(
-                        1,
-                        "add",
-                        write("install.yaml", configMap("unrelated", "a")) + "",
-                        "--yes"));
+                cluster.addon(1, "add", write("install.yaml", job.formatted("")) + "", "--yes"));
+        assertFalse(cluster.get(path).path("metadata").has("deletionTimestamp"));
 
-        assertContains("app:2", cluster.get("/apis/batch/v1/namespaces/jobs/jobs/check") + "");
+        String changed = write("install.yaml", job.formatted("app:2")).toString();
+        assertContains("it runs again", cluster.addon(0, "add", changed, "--dry-run"));
+        cluster.addon(0, "add", changed, "--yes", "--no-wait");
+        eventually()
+                .until(() -> cluster.get(pods + "old").path("metadata").has("deletionTimestamp"));
+        eventually().until(() -> cluster.addon(0, "list").contains("pods have not stopped"));
+        assertContains("app:1", cluster.get(path) + "");
+
+        var release =
+                AddonCluster.call("PATCH", pods + "old", "metadata: {finalizers: []}")
+                        .withHeader("content-type", "application/merge-patch+json");
+        assertEquals(200, cluster.client().call(release).status());
+        cluster.addon(0, "add", changed, "--yes");
+        assertContains("app:2", cluster.get(path) + "");
+    }
+
+    @Test
+    void onlyAFileFromAnotherPlaceNeedsANameToReplaceAllObjects() throws Exception {
+        for (String place : List.of("v9", "v10", "unrelated")) {
+            Files.createDirectory(directory.resolve(place));
+            write(place + "/app.yaml", configMap(place, "a"));
+        }
+        cluster.addon(0, "add", directory + "/v9/app.yaml", "--yes");
+        cluster.addon(0, "add", directory + "/v10/app.yaml", "--yes");
+
+        assertContains(
+                "--name app to replace it",
+                cluster.addon(1, "add", directory + "/unrelated/app.yaml", "--yes"));
+        assertFalse(cluster.exists(MAPS + "v9"));
+        assertEquals("a", value("v10"));
+    }
+
+    @Test
+    void scriptMayAddFilesBeforeTheirNamespace() throws Exception {
+        Path early = write("early.yaml", configMap("early, namespace: later", "a"));
+        cluster.addon(0, "add", early + "", "--yes", "--no-wait");
+        cluster.create("/api/v1/namespaces/", "metadata: {name: later}");
+
+        eventually().until(() -> cluster.exists("/api/v1/namespaces/later/configmaps/early"));
     }
 
     private static void defineGatewayKind(String kind, String version) throws InterruptedException {

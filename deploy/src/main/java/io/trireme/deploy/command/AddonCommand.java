@@ -66,7 +66,9 @@ public final class AddonCommand extends CommandGroup {
         }
         options.requireValid();
         Change change = source.read(cluster, deleteData, options::note);
-        return options.run(cluster, change.with(Change.VALIDATE, !noValidate));
+        // A script may add files that only its later commands make valid.
+        boolean validate = !noValidate && (source.isChart() || !options.isUnattended());
+        return options.run(cluster, change.with(Change.VALIDATE, validate));
     }
 
     @Command(

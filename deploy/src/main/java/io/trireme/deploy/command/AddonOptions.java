@@ -51,6 +51,11 @@ final class AddonOptions {
         options.requireValid();
     }
 
+    /** Whether the change is stored before anybody reads its plan. */
+    boolean isUnattended() {
+        return prompt.isAnswered() && !options.dryRun;
+    }
+
     void note(String line) {
         display.progress(line);
     }

@@ -101,6 +101,10 @@ final class AddonSource {
         return reference.isEmpty() && version.filter(String::isEmpty).isPresent();
     }
 
+    boolean isChart() {
+        return reference.isPresent();
+    }
+
     Change read(ClusterTarget cluster, boolean deleteData, Consumer<String> say)
             throws IOException, InterruptedException {
         require(files.isPresent() != reference.isPresent(), "pass either FILE|DIR or --chart");

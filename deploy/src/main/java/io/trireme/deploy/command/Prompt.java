@@ -24,6 +24,10 @@ final class Prompt {
         return Optional.ofNullable(System.console()).filter(Console::isTerminal);
     }
 
+    boolean isAnswered() {
+        return yes;
+    }
+
     boolean canConfirm() {
         return yes || findTerminal().isPresent();
     }

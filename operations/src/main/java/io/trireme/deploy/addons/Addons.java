@@ -17,6 +17,7 @@ import io.trireme.deploy.loop.RetryLoop;
 import io.trireme.deploy.report.Problem;
 import io.trireme.deploy.report.ServerReports;
 import io.trireme.deploy.report.StatusSource;
+import io.trireme.deploy.status.ServerReleases;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.Consistency;
 import io.trireme.store.Revision;
@@ -49,14 +50,13 @@ public final class Addons implements StatusSource {
     private final ResourceCatalog catalog;
     private final Supplier<ApiClient> admin;
     private final IngressAddon ingress;
-    private final Supplier<List<String>> outdatedServers;
+    private final Supplier<ServerReleases> releases;
     private volatile List<String> failed = List.of();
     private long polls;
 
     /**
      * @param store encrypts what it writes
      * @param admin blocks until the API server is open
-     * @param outdatedServers those that would ignore a chart's hooks
      */
     public Addons(
             Store store,
@@ -64,8 +64,8 @@ public final class Addons implements StatusSource {
             ResourceCatalog catalog,
             Supplier<ApiClient> admin,
             Optional<AddressPool> pool,
-            Supplier<List<String>> outdatedServers) {
-        this.outdatedServers = outdatedServers;
+            Supplier<ServerReleases> releases) {
+        this.releases = releases;
         this.store = new AddonStore(store);
         this.reader = reader;
         this.catalog = catalog;
@@ -146,7 +146,7 @@ public final class Addons implements StatusSource {
                 before.exists() && !before.hooks().events().contains(Hook.POST_INSTALL),
                 before.exists()
                         && before.bundle().filter(one -> !one.valuesDigest().isEmpty()).isPresent(),
-                outdatedServers.get());
+                releases.get().outdated());
     }
 
     private Draft.Before read(String name) {
@@ -178,7 +178,8 @@ public final class Addons implements StatusSource {
         planner.plan(draft, this::isServed, reader);
         if (change.flag(Change.DEFAULT_NAME, false)
                 && before.exists()
-                && planner.sharesNoObject()) {
+                && planner.sharesNoObject()
+                && !isSameFile(change.source(), before.spec().orElseThrow().source())) {
             throw new RejectedException(
                     "the add-on %1$s, from %2$s, has none of these objects. Pass --name with another name to add them, or --name %1$s to replace it. Nothing was changed"
                             .formatted(change.name(), before.spec().orElseThrow().source()));
@@ -196,6 +197,12 @@ public final class Addons implements StatusSource {
                 planner.steps(),
                 planner.unchanged(),
                 notes);
+    }
+
+    /** The path may hold the number of a version or a build. A chart's source is no path. */
+    private static boolean isSameFile(String source, String earlier) {
+        return source.startsWith("/")
+                && source.replaceAll("\\d+", "0").equals(earlier.replaceAll("\\d+", "0"));
     }
 
     void submit(Change.Submission submission, String user)
@@ -262,9 +269,19 @@ public final class Addons implements StatusSource {
                     }
                 };
         if (!draft.hooks().events().isEmpty()) {
-            AddonRoutes.Context.requireUpgraded("a chart", outdatedServers.get());
+            requireHookSupport(draft, releases.get());
         }
         return draft;
+    }
+
+    /** Any server may become the leader, also one that is down now. */
+    private static void requireHookSupport(Draft draft, ServerReleases servers) {
+        AddonRoutes.Context.requireUpgraded("a chart", servers.outdated());
+        if (!servers.unknown().isEmpty() && !draft.bundle().orElseThrow().hooks().isEmpty()) {
+            throw new RejectedException(
+                    "the release of %s is unknown, and 0.3.0 would ignore the chart's hooks; start or remove that server, or pass --no-hooks. Nothing was changed"
+                            .formatted(String.join(", ", servers.unknown())));
+        }
     }
 
     private void requireAllowed(Change change, Optional<Spec> before) {

@@ -4,6 +4,7 @@ import io.trireme.api.GroupResource;
 import io.trireme.api.codec.Json;
 import io.trireme.api.kinds.catalog.BuiltInKinds;
 import io.trireme.api.resource.ResourceDefinition;
+import io.trireme.api.status.ApiStatus;
 import io.trireme.api.text.Sha256;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.client.ApiClientException;
@@ -108,7 +109,12 @@ final class Applier {
                 standIn,
                 ownership.mark(target.manifest(), standIn),
                 ownership.fieldManager());
-        client.delete(target.resource(), target.object(), outdated.get());
+        client.deleteInForeground(target.resource(), target.object(), outdated.get());
+        if (client.find(target.resource(), target.object()).isPresent()) {
+            // A conflict is retried, and the inventory does not record the manifest as applied.
+            throw new ApiClientException(
+                    ApiStatus.bare(409, "Conflict", "the earlier Job's pods have not stopped yet"));
+        }
         return send(target, body);
     }
 

@@ -142,16 +142,8 @@ public final class ClusterMonitor implements AutoCloseable {
         return settings();
     }
 
-    /** The members whose last report came from release 0.3.0, which does not name its build. */
-    public List<String> outdatedServers() {
-        return observer.view().servers().stream()
-                .filter(
-                        server ->
-                                server.details()
-                                        .filter(details -> details.setup().build().isEmpty())
-                                        .isPresent())
-                .map(ServerView::name)
-                .toList();
+    public ServerReleases releases() {
+        return ServerReleases.of(observer.view());
     }
 
     ClusterObserver observer() {

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.trireme.client.Fence;
 import io.trireme.deploy.addons.AddonStatus.Finding;
 import io.trireme.deploy.addons.AddonStatus.Phase;
@@ -15,6 +17,7 @@ import io.trireme.deploy.addons.AddonStore.Stored;
 import io.trireme.deploy.addons.Change.Action;
 import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.status.ServerReleases;
 import io.trireme.store.AnswerSpace;
 import io.trireme.store.Bytes;
 import io.trireme.store.ClusterVersion;
@@ -30,6 +33,7 @@ import io.trireme.store.memory.InMemoryStore;
 
 import org.junit.jupiter.api.Test;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -130,6 +134,19 @@ final class AddonStoreTest {
     }
 
     @Test
+    void hooksWaitForAServerWhoseReleaseIsUnknown() throws IOException {
+        String hook =
+                "apiVersion: v1\nkind: Pod\nmetadata: {name: a, annotations: {helm.sh/hook: pre-install}}";
+        var files = ManifestFiles.read(new ByteArrayInputStream(hook.getBytes(UTF_8)));
+        var chart = new Bundle.Chart(Bundle.unpack(files.pack("a")).manifests(), List.of(), "");
+        var change = Change.add("a", "", new Bundle("a", List.of(), chart).pack(), false);
+
+        assertTrue(
+                rejection(keys, change, new ServerReleases(List.of(), List.of("down")))
+                        .contains("the release of down is unknown"));
+    }
+
+    @Test
     void queueOfHooksIsFencedAndCountsOnlyForItsVersion() throws InterruptedException {
         Draft draft = install();
         assertTrue(store.submit("a", Revision.ZERO, Revision.ZERO, draft));
@@ -184,14 +201,11 @@ final class AddonStoreTest {
     }
 
     private static String rejection(Store keys, Change change) {
-        var addons =
-                new Addons(
-                        keys,
-                        null,
-                        List::of,
-                        () -> null,
-                        Optional.empty(),
-                        () -> List.of("old-server"));
+        return rejection(keys, change, new ServerReleases(List.of("old-server"), List.of()));
+    }
+
+    private static String rejection(Store keys, Change change, ServerReleases servers) {
+        var addons = new Addons(keys, null, List::of, () -> null, Optional.empty(), () -> servers);
         return assertThrows(RejectedException.class, () -> addons.plan(change)).getMessage();
     }
 

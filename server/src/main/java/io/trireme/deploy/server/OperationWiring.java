@@ -146,7 +146,7 @@ final class OperationWiring implements StatusSource {
                         parts.resources().catalog(),
                         parts.admin(),
                         parts.config().network().loadBalancerPool(),
-                        parts.monitor()::outdatedServers);
+                        parts.monitor()::releases);
         routes.add(new AddonRoutes(added)::before);
         parts.monitor().add(added);
         return added;
