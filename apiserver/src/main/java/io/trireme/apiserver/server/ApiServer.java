@@ -26,6 +26,7 @@ import io.trireme.apiserver.routes.Router;
 import io.trireme.apiserver.tokens.BootstrapTokens;
 import io.trireme.serving.ClientCertificates;
 import io.trireme.serving.http.HttpServer;
+import io.trireme.store.health.Health;
 import io.trireme.store.watch.HealthFeed;
 
 import java.io.IOException;
@@ -44,6 +45,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -300,7 +302,16 @@ public final class ApiServer implements AutoCloseable {
 
     /** From now on, sends network clients away while this server is unhealthy. Call it once. */
     public void followHealth(HealthFeed health) {
-        gate.start(health, () -> http.endWatches(HealthGate::isWatch));
+        gate.start(health::current, health::awaitSymptom, this::endWatches);
+    }
+
+    /** As {@link #followHealth(HealthFeed)}, but polls the health four times a second. */
+    public void followHealth(Supplier<Health> health) {
+        gate.start(health, () -> {}, this::endWatches);
+    }
+
+    private void endWatches() {
+        http.endWatches(HealthGate::isWatch);
     }
 
     public WatchCounts watches() {

@@ -10,11 +10,11 @@ import io.trireme.store.StoreException;
 import io.trireme.store.health.Health;
 import io.trireme.store.health.HealthModel;
 import io.trireme.store.health.Symptom;
-import io.trireme.store.watch.HealthFeed;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -31,7 +31,7 @@ final class HealthGate implements RequestHandler, AutoCloseable {
     private final RequestHandler api;
     private final StatusReplies failures;
     private final Counter rejected;
-    private volatile HealthFeed health = new HealthFeed(Health.initial(""));
+    private volatile Supplier<Health> health = () -> Health.initial("");
     private volatile Optional<Thread> thread = Optional.empty();
 
     HealthGate(RequestHandler api, StatusReplies failures, Counter rejected) {
@@ -40,28 +40,33 @@ final class HealthGate implements RequestHandler, AutoCloseable {
         this.rejected = rejected;
     }
 
-    void start(HealthFeed health, Runnable endWatches) {
+    /** A wait that ends at the latest when a member has a symptom. */
+    interface SymptomWait {
+        void await() throws InterruptedException;
+    }
+
+    void start(Supplier<Health> health, SymptomWait symptom, Runnable endWatches) {
         this.health = health;
         thread =
                 Optional.of(
                         Thread.ofPlatform()
                                 .daemon()
                                 .name("health-gate")
-                                .start(() -> run(endWatches)));
+                                .start(() -> run(symptom, endWatches)));
     }
 
-    private void run(Runnable endWatches) {
+    private void run(SymptomWait symptom, Runnable endWatches) {
         try {
             while (true) {
-                health.awaitSymptom();
+                symptom.await();
                 long dueNanos = System.nanoTime();
                 do {
-                    if (mayBeStale(health.current()) && System.nanoTime() - dueNanos >= 0) {
+                    if (mayBeStale(health.get()) && System.nanoTime() - dueNanos >= 0) {
                         dueNanos = System.nanoTime() + END_WATCHES_EVERY.toNanos();
                         endWatches.run();
                     }
                     Thread.sleep(HealthModel.STEP_MILLIS);
-                } while (mayBeStale(health.current()));
+                } while (mayBeStale(health.get()));
             }
         } catch (InterruptedException _) {
             // Closed.
@@ -83,7 +88,7 @@ final class HealthGate implements RequestHandler, AutoCloseable {
 
     @Override
     public void handle(ApiRequest request, Target target) throws IOException, InterruptedException {
-        Health now = health.current();
+        Health now = health.get();
         if (now.shouldYield() && request.path().startsWith("/api")) {
             rejected.inc();
             var failure = new StoreException.Unavailable(now.findYieldReason().orElseThrow());

@@ -5,7 +5,7 @@ import java.util.function.LongSupplier;
 
 /**
  * The rule for flushing the rows between checkpoints. After a crash, a member applies every entry
- * since the last flush again, in cold code. Pure; the applying thread owns it.
+ * since the last flush again, in cold code. The applying thread owns it.
  */
 final class FlushTrigger {
     static final long ENTRIES_MIN = 500;
