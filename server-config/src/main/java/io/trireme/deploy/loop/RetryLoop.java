@@ -7,6 +7,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
@@ -18,6 +19,7 @@ public final class RetryLoop implements AutoCloseable {
 
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
     private static final Duration PAUSE_MAX = Duration.ofMinutes(5);
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
     /** The work that is repeated. */
     public interface Step {
@@ -108,7 +110,7 @@ public final class RetryLoop implements AutoCloseable {
     }
 
     private static long cpuNanos() {
-        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+        return THREADS.getCurrentThreadCpuTime();
     }
 
     @Override
