@@ -18,32 +18,30 @@ final class OwnedTable {
     private final Nftables nftables;
     private final String table;
     private Optional<Process> owner = Optional.empty();
-    private String applied = "";
-    private boolean failing;
+    private String attempted = "";
 
     OwnedTable(Nftables nftables, String table) {
         this.nftables = nftables;
         this.table = table;
     }
 
-    /** A change is not atomic: the table is missing for a moment. */
+    /** A change is not atomic. A failure may be slow, so only the next change retries it. */
     void sync(String body) throws InterruptedException {
-        if (body.equals(applied) && owner.filter(Process::isAlive).isPresent()) {
+        if (body.equals(attempted) && owner.map(Process::isAlive).orElse(true)) {
             return;
         }
+        attempted = body;
         remove();
         try {
             owner = Optional.of(nftables.createOwned(table, body));
-            applied = body;
+
         } catch (CommandException e) {
-            if (!failing) {
-                log.atWarn()
-                        .addKeyValue("table", table)
-                        .addKeyValue("cause", e.getMessage())
-                        .log("cannot protect a table against a flush");
-            }
+
+            log.atWarn()
+                    .addKeyValue("table", table)
+                    .addKeyValue("cause", e.getMessage())
+                    .log("cannot protect a table against a flush");
         }
-        failing = owner.isEmpty();
     }
 
     void remove() throws InterruptedException {
