@@ -80,7 +80,11 @@ public final class HttpTransport implements ApiTransport {
      * that move to another server together open one connection.
      */
     public static HttpTransport oneOfMany(HttpTransportConfig config, Duration patience) {
-        return new HttpTransport(config, patience, Runnable::run, Optional.of(new SharedDial()));
+        return new HttpTransport(
+                config,
+                patience,
+                Runnable::run,
+                Optional.of(new SharedDial(config.connectLimit())));
     }
 
     private HttpTransport(
@@ -189,7 +193,7 @@ public final class HttpTransport implements ApiTransport {
     }
 
     /** True when the failure came before the server could read the request. */
-    private static boolean neverSent(IOException e) {
+    static boolean neverSent(IOException e) {
         return e instanceof ConnectException
                 || e instanceof HttpConnectTimeoutException
                 || e instanceof SSLHandshakeException;

@@ -2,8 +2,11 @@ package io.trireme.client.http;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Lets concurrent first calls to a server share one connection. The JDK's client dials for each
@@ -17,13 +20,22 @@ final class SharedDial {
         R send() throws IOException, InterruptedException;
     }
 
+    private final Duration connectLimit;
+
     // Guarded by this.
     private int server = -1;
     private CompletableFuture<Void> first = CompletableFuture.completedFuture(null);
 
     /**
+     * @param connectLimit the longest wait; by then the first call is connected, and only slow
+     */
+    SharedDial(Duration connectLimit) {
+        this.connectLimit = connectLimit;
+    }
+
+    /**
      * @param index of the call's server
-     * @throws ConnectException without sending, if the call that went ahead has failed
+     * @throws ConnectException without sending, if the call that went ahead could not connect
      */
     <R> R send(int index, Call<R> call) throws IOException, InterruptedException {
         var own = new CompletableFuture<Void>();
@@ -34,8 +46,10 @@ final class SharedDial {
         try {
             return call.send();
         } catch (IOException e) {
-            forget(ahead);
-            own.completeExceptionally(e);
+            if (HttpTransport.neverSent(e)) {
+                forget(ahead);
+                own.completeExceptionally(e);
+            }
             throw e;
         } finally {
             own.complete(null);
@@ -56,10 +70,13 @@ final class SharedDial {
         }
     }
 
-    private static void await(CompletableFuture<Void> ahead)
+    private void await(CompletableFuture<Void> ahead)
             throws ConnectException, InterruptedException {
         try {
-            ahead.get();
+            ahead.get(connectLimit.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException _) {
+            ahead.complete(null); // Later calls need not wait either.
+
         } catch (ExecutionException e) {
             var failure = new ConnectException(e.getCause().getMessage());
             failure.initCause(e.getCause());

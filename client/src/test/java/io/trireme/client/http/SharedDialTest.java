@@ -15,9 +15,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 
 class SharedDialTest {
-    private final SharedDial dial = new SharedDial();
+    private SharedDial dial = new SharedDial(Duration.ofHours(1));
     private final CountDownLatch response = new CountDownLatch(1);
 
     @AfterEach
@@ -48,7 +49,7 @@ class SharedDialTest {
         var _ =
                 startWaiting(
                         () -> {
-                            throw new IOException(slowCall());
+                            throw new ConnectException(slowCall());
                         });
         var second = startWaiting(() -> "second");
 
@@ -60,6 +61,28 @@ class SharedDialTest {
         assertEquals("third", dial.send(0, () -> "third"));
     }
 
+    @Test
+    void slowResponseHoldsOthersNoLongerThanAConnectionTakes() throws Exception {
+        dial = new SharedDial(Duration.ofMillis(1));
+        var _ = startWaiting(this::slowCall);
+
+        assertEquals("second", dial.send(0, () -> "second"));
+    }
+
+    @Test
+    void failureAfterConnectingIsNotShared() throws Exception {
+        var _ =
+                startWaiting(
+                        () -> {
+                            throw new IOException(slowCall());
+                        });
+        var second = startWaiting(() -> "second");
+
+        respond();
+
+        assertEquals("second", second.get());
+    }
+
     private String slowCall() throws InterruptedException {
         response.await();
         return "slow";
@@ -68,8 +91,7 @@ class SharedDialTest {
     private Future<String> startWaiting(SharedDial.Call<String> call) {
         var task = new FutureTask<>(() -> dial.send(0, call));
         var thread = Thread.ofPlatform().start(task);
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> thread.getState() == Thread.State.WAITING);
+        await().atMost(Duration.ofMinutes(1)).until(() -> LockSupport.getBlocker(thread) != null);
         return task;
     }
 }

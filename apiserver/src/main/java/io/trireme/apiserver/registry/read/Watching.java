@@ -38,9 +38,6 @@ public final class Watching {
     private static final Duration BOOKMARK_INTERVAL = Duration.ofMinutes(1);
     private static final Duration BOOKMARK_BEFORE_END = Duration.ofSeconds(2);
 
-    /** How often a silent watch wakes. A client that leaves interrupts it, so this can be rare. */
-    private static final Duration POLL_LIMIT = BOOKMARK_INTERVAL;
-
     private final CacheFeed feed;
     private final Listing listing;
     private final Clock clock;
@@ -290,7 +287,7 @@ public final class Watching {
                 boolean due = bookmarks && now - nextBookmark >= 0;
                 // Read before the events: what comes up to here is in them.
                 var progress = feed.progress();
-                var wait = due ? Duration.ZERO : min(Duration.ofNanos(wake), POLL_LIMIT);
+                var wait = due ? Duration.ZERO : min(Duration.ofNanos(wake), BOOKMARK_INTERVAL);
                 if (!due && !start.cursor().isBehind() && sink.relay(this::poll, wait)) {
                     if (!sink.isOpen()) {
                         return;
