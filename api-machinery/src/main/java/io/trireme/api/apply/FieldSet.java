@@ -120,8 +120,11 @@ final class FieldSet {
     /** What is here and not there; a member there does not take away what lies below it here. */
     FieldSet difference(FieldSet other) {
         var result = new FieldSet();
-        result.members.addAll(members);
-        result.members.removeAll(other.members);
+        for (var member : members) {
+            if (!other.members.contains(member)) {
+                result.members.add(member);
+            }
+        }
         children.forEach(
                 (element, child) -> {
                     var that = other.children.get(element);
@@ -142,6 +145,9 @@ final class FieldSet {
     private FieldSet without(String path) {
         int dot = path.indexOf('.');
         var first = new PathElement.Field(dot < 0 ? path : path.substring(0, dot));
+        if (!members.contains(first) && !children.containsKey(first)) {
+            return this;
+        }
         var result = copy();
         var child = result.children.remove(first);
         if (dot < 0) {

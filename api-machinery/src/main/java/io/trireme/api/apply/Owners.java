@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** All owners of an object's fields. Owned by one call at a time. */
 final class Owners {
@@ -130,10 +129,6 @@ final class Owners {
         }
     }
 
-    Stream<ManagerEntry> sorted() {
-        return entries.values().stream().sorted(ManagerEntry.ORDER);
-    }
-
     /** Writes the owners into the object, or leaves the field out where there are none. */
     void writeTo(ObjectNode object) {
         if (entries.isEmpty()) {
@@ -143,7 +138,11 @@ final class Owners {
             return;
         }
         var list = object.withObjectProperty("metadata").putArray("managedFields");
-        sorted().map(ManagerEntry::toJson).forEach(list::add);
+        var ordered = new ArrayList<>(entries.values());
+        ordered.sort(ManagerEntry.ORDER);
+        for (var entry : ordered) {
+            list.add(entry.toJson());
+        }
     }
 
     /** A copy of the object without its owners. */

@@ -17,6 +17,8 @@ public final class SchemaCatalog {
     private final SchemaTables tables = new SchemaTables();
     private final Map<String, Schema> schemas = new ConcurrentHashMap<>();
 
+    private final Map<GroupVersionKind, String> byKind = new ConcurrentHashMap<>();
+
     private SchemaCatalog() {}
 
     private static final class BuiltIn {
@@ -57,8 +59,13 @@ public final class SchemaCatalog {
 
     /** The schema of a kind, lists ({@code DeploymentList}) and options included. */
     public Optional<Schema> findKind(GroupVersionKind kind) {
-        String key = kind.group() + '\t' + kind.version() + '\t' + kind.kind();
-        return Optional.ofNullable(Kinds.DEFINITIONS.get(key)).flatMap(this::find);
+        return Optional.ofNullable(byKind.computeIfAbsent(kind, this::definitionOf))
+                .flatMap(this::find);
+    }
+
+    /** Null for an unknown kind, which is therefore not kept. */
+    private String definitionOf(GroupVersionKind kind) {
+        return Kinds.DEFINITIONS.get(kind.group() + '\t' + kind.version() + '\t' + kind.kind());
     }
 
     /**

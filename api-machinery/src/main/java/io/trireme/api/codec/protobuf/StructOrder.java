@@ -87,6 +87,9 @@ record StructOrder(List<MessageField> fields, Function<String, MessageType> type
         if (!(value instanceof ObjectNode map)) {
             return value;
         }
+        if (type == null && map.size() <= 1) {
+            return NODES.objectNode().setAll(map);
+        }
         var sorted = new TreeMap<String, JsonNode>();
         map.forEachEntry(sorted::put);
         var arranged = NODES.objectNode();
