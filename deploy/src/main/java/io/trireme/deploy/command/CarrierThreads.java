@@ -16,11 +16,16 @@ import java.util.concurrent.TimeUnit;
 final class CarrierThreads {
     private static final int COUNT_WITH_SPARES = 8;
 
-    /** The spares are removed after so many checks that found a core without a virtual thread. */
-    private static final int CALM_CHECKS = 4;
+    /** The spares leave after so many checks without a stall. */
+    private static final int CALM_CHECKS = 25;
+
+    /** A check that finds an unused core counts for so many. */
+    private static final int IDLE_WEIGHT = 7;
 
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
-    private static final long WAIT_MAX_MILLIS = 100;
+    private static final long STEP_MILLIS = 20;
+    private static final int STEPS_WITHOUT_PROGRESS_MAX = 5;
+    private static final int STEPS_MAX = 25;
     private static final long WAKE_INTERVAL_MILLIS = 5;
 
     private final VirtualThreadSchedulerMXBean scheduler;
@@ -56,17 +61,45 @@ final class CarrierThreads {
 
     void check() throws InterruptedException {
         if (scheduler.getMountedVirtualThreadCount() < cores) {
-            if (calmChecksLeft > 0 && --calmChecksLeft == 0) {
-                scheduler.setParallelism(cores);
-            }
+            countCalm(IDLE_WEIGHT);
             return;
         }
         var probe = new CountDownLatch(1);
         Thread.startVirtualThread(probe::countDown);
-        if (!probe.await(WAIT_MAX_MILLIS, TimeUnit.MILLISECONDS)) {
+        if (runsInTime(probe)) {
+            countCalm(1);
+        } else {
             calmChecksLeft = CALM_CHECKS;
-            scheduler.setParallelism(COUNT_WITH_SPARES);
+            resize(COUNT_WITH_SPARES);
             wakeSpares(probe);
+        }
+    }
+
+    /** Waits longer while the queue moves, because spares cannot make up for a lack of CPU time. */
+    private boolean runsInTime(CountDownLatch probe) throws InterruptedException {
+        long queued = scheduler.getQueuedVirtualThreadCount();
+        int stalled = 0;
+        for (int step = 0; step < STEPS_MAX && stalled < STEPS_WITHOUT_PROGRESS_MAX; step++) {
+            if (probe.await(STEP_MILLIS, TimeUnit.MILLISECONDS)) {
+                return true;
+            }
+            long before = queued;
+            queued = scheduler.getQueuedVirtualThreadCount();
+            stalled = queued < before ? 0 : stalled + 1;
+        }
+        return false;
+    }
+
+    private void countCalm(int checks) {
+        calmChecksLeft = Math.max(0, calmChecksLeft - checks);
+        if (calmChecksLeft == 0) {
+            resize(cores);
+        }
+    }
+
+    private void resize(int count) {
+        if (scheduler.getParallelism() != count) {
+            scheduler.setParallelism(count);
         }
     }
 
