@@ -61,6 +61,8 @@ final class CachedInformer<T extends HasMetadata> implements Informer<T> {
         }
         while (unfinished.isPresent()) {
             apply(unfinished.get());
+            // Do not keep a full state alive during the wait.
+            unfinished = Optional.empty();
             unfinished = queue.take();
         }
     }

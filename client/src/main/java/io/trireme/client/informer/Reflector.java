@@ -155,13 +155,8 @@ final class Reflector<T extends HasMetadata> {
                     Thread.ofVirtual()
                             .name("initial-events-" + name)
                             .start(() -> guard.run(watch::close));
-            var objects = new LinkedHashMap<ObjectKey, T>();
-            Optional<String> version =
-                    LongWork.call(() -> readInitialEvents(watch, guard, objects));
-            if (version.isPresent()) {
-                guard.finish();
+            if (LongWork.call(() -> readInitialEvents(watch, guard))) {
                 guarding.join();
-                replace(objects, version.get());
                 turn.finish();
                 followOpen(watch);
                 return;
@@ -185,11 +180,12 @@ final class Reflector<T extends HasMetadata> {
     }
 
     /**
-     * Returns the resourceVersion of the objects, unless the watch ended before they were complete.
+     * Queues the full state, or returns false if the watch ends first. The caller follows the watch
+     * for minutes, so a reference there would keep the first version of every object alive.
      */
-    private Optional<String> readInitialEvents(
-            ObjectWatch<T> watch, InitialEventsGuard guard, Map<ObjectKey, T> objects)
+    private boolean readInitialEvents(ObjectWatch<T> watch, InitialEventsGuard guard)
             throws InterruptedException {
+        var objects = new LinkedHashMap<ObjectKey, T>();
         for (var event = watch.next(); event.isPresent(); event = watch.next()) {
             T object = event.get().object();
             switch (event.get().kind()) {
@@ -200,12 +196,14 @@ final class Reflector<T extends HasMetadata> {
                 case DELETED -> objects.remove(ObjectKey.of(object));
                 case BOOKMARK -> {
                     if (endsInitialEvents(object)) {
-                        return Optional.of(object.getMetadata().getResourceVersion());
+                        guard.finish();
+                        replace(objects, object.getMetadata().getResourceVersion());
+                        return true;
                     }
                 }
             }
         }
-        return Optional.empty();
+        return false;
     }
 
     private static boolean endsInitialEvents(HasMetadata bookmark) {

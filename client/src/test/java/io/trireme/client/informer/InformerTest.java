@@ -26,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -288,6 +289,20 @@ class InformerTest {
         } finally {
             all.forEach(SharedInformers::close);
         }
+    }
+
+    @Test
+    void replacedVersionOfAnInitialObjectIsNotKept() throws InterruptedException {
+        var first = new WeakReference<>(startInformer().find(key("a")).orElseThrow());
+
+        maps.update(map("a", "2"));
+
+        await().atMost(Duration.ofMinutes(1))
+                .until(
+                        () -> {
+                            System.gc();
+                            return first.refersTo(null);
+                        });
     }
 
     @Test
