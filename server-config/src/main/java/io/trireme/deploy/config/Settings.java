@@ -45,6 +45,7 @@ public final class Settings {
     private final TreeSet<String> fromCluster = new TreeSet<>();
     private final SortedMap<String, String> parsed = new TreeMap<>();
     private final SortedMap<String, String> presets = new TreeMap<>();
+    private final TreeSet<String> byMachine = new TreeSet<>();
 
     private Settings(String source) {
         this.source = source;
@@ -113,7 +114,7 @@ public final class Settings {
                     key,
                     new SettingValue(
                             text,
-                            canonical.equals(preset) ? "" : canonical,
+                            canonical.equals(preset) && !byMachine.contains(key) ? "" : canonical,
                             layer,
                             layer.equals(SettingValue.FILE) ? "" : asArgument(inFile.get(key)),
                             preset));
@@ -253,13 +254,12 @@ public final class Settings {
     }
 
     /**
-     * Like {@link #number}, with a default that depends on the machine. That is not reported, so a
-     * configured value compares equal on all servers.
+     * Like {@link #number}, with a default that depends on the machine. A configured value never
+     * counts as the default, so it compares equal on all servers.
      */
     int numberByMachine(String key, int preset, int min, int max) {
-        int value = number(key, preset, min, max);
-        presets.remove(key);
-        return value;
+        byMachine.add(key);
+        return number(key, preset, min, max);
     }
 
     /** A number such as {@code 0.1}. */

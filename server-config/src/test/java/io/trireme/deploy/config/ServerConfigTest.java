@@ -356,4 +356,17 @@ final class ServerConfigTest {
                                 "--controllers=*,-node-ipam-controller")
                         .contains("node-ipam-controller"));
     }
+
+    @Test
+    void defaultOfOneMachineIsShownButHidesNoConfiguredValue(@TempDir Path directory)
+            throws IOException {
+        var settings =
+                Settings.load(
+                        Files.writeString(directory.resolve("a.yaml"), "given: 5"), List.of());
+
+        assertEquals(5, settings.numberByMachine("given", 5, 1, 9));
+        assertEquals(7, settings.numberByMachine("absent", 7, 1, 9));
+        assertEquals("5", settings.describe().get("given").canonical());
+        assertEquals(SettingValue.ofDefault("7"), settings.describe().get("absent"));
+    }
 }
