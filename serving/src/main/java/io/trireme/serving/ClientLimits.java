@@ -14,7 +14,10 @@ public record ClientLimits(long heapBytes, long filesMax) {
     public static final ClientLimits OF_THIS_PROCESS =
             new ClientLimits(Runtime.getRuntime().maxMemory(), readFilesMax());
 
-    private static final int WATCHES_PER_GIB = 20_000;
+    /** A watch takes about 14 KiB. Nodes and other clients may each have this many. */
+    private static final int WATCHES_PER_GIB = 10_000;
+
+    private static final int WATCHES_MIN = 20_000;
     private static final int CLIENTS_PER_GIB = 4096;
 
     /** Kubernetes' largest clusters have 5,000 nodes, which one server may have to serve. */
@@ -24,7 +27,7 @@ public record ClientLimits(long heapBytes, long filesMax) {
     private static final int FILES_WITHOUT_PROC = 10_240;
 
     public int watches() {
-        return inProportion(WATCHES_PER_GIB, WATCHES_PER_GIB);
+        return inProportion(WATCHES_PER_GIB, WATCHES_MIN);
     }
 
     /**

@@ -9,9 +9,9 @@ final class ClientLimitsTest {
     @ParameterizedTest
     @CsvSource({
         "256, 1024, 20000, 8192, 8192",
-        "1536, 65536, 30000, 8192, 8192",
-        "8192, 65536, 160000, 32768, 32768",
-        "16384, 65536, 320000, 49152, 65536"
+        "2560, 65536, 25000, 10240, 10240",
+        "8192, 65536, 80000, 32768, 32768",
+        "16384, 65536, 160000, 49152, 65536"
     })
     void limitsFollowTheHeapAndTheOpenFiles(
             long heapMib, long files, int watches, int connections, int credentials) {
