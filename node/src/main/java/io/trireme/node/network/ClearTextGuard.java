@@ -42,11 +42,11 @@ final class ClearTextGuard {
 
     /**
      * A line with {@code $ip} is repeated for each family. Machines that are no nodes may connect
-     * to pods through the devices of group 116.
+     * to pods through the devices of group 116. Every packet passes these chains, so the common
+     * ones leave early, without a set lookup.
      */
     private static final String TEMPLATE =
             """
-            define inside = { "$wg", "$bridge", "lo" }
             define requests = 0x1000
             define replies = 0x2000
             set pods-$ip { type $type; flags interval; $pods }
@@ -54,11 +54,14 @@ final class ClearTextGuard {
             set own-$ip { type $type; $own }
             chain arriving {
               type filter hook prerouting priority -310;
-              iifname $inside accept
+              iifname "$wg" accept
+              iifname "$bridge" accept
+              iifname "lo" accept
               $ip saddr @pods-$ip counter drop
               $ip daddr @pods-$ip iifgroup != 116 counter drop
             }
             chain steer {
+              ct mark 0 ct status & dnat == 0 accept
               ct direction original ct status dnat $ip daddr @peers-$ip ct mark set ct mark | $requests
               ct direction original ct mark & $requests != 0 meta mark set meta mark | $mark
               ct direction reply ct mark & $replies != 0 meta mark set meta mark | $mark
@@ -84,7 +87,9 @@ final class ClearTextGuard {
             chain leaving {
               type filter hook postrouting priority 200;
               oifname "$wg" tcp flags & syn == syn tcp option maxseg size set rt mtu
-              oifname $inside accept
+              oifname "$wg" accept
+              oifname "$bridge" accept
+              oifname "lo" accept
               meta mark & $mark != 0 counter drop
               $ip daddr @pods-$ip counter drop
               oifgroup 116 ct direction reply $ip daddr != @peers-$ip accept
