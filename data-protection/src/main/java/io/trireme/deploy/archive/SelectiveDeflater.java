@@ -36,7 +36,10 @@ final class SelectiveDeflater implements AutoCloseable {
 
     /** Writes the first bytes of an array. Less than 4 KiB at once are always compressed. */
     void write(byte[] bytes, int length) throws IOException {
-        checksum.update(bytes, 0, length);
+        // In slices: only after many calls does the JIT compiler use vector instructions for it.
+        for (int from = 0; from < length; from += SLICE_BYTES) {
+            checksum.update(bytes, from, Math.min(SLICE_BYTES, length - from));
+        }
         for (int from = 0; from < length; ) {
             int to = from;
             while (length - to >= SLICE_BYTES && looksRandom(bytes, to)) {

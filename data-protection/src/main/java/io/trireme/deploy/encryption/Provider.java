@@ -74,17 +74,23 @@ final class Provider {
     Bytes encrypt(Bytes storageKey, Bytes plain) {
         byte[] nonce = new byte[algorithm.nonceBytes];
         RANDOM.nextBytes(nonce);
+        int start = prefix.sizeBytes() + nonce.length;
         try {
-            byte[] sealed =
-                    algorithm == Algorithm.secretbox
-                            ? Secretbox.seal(key.getEncoded(), nonce, plain.array())
-                            : aes(Cipher.ENCRYPT_MODE, nonce, storageKey, plain.array(), 0);
-            return Bytes.wrap(
-                    ByteBuffer.allocate(prefix.sizeBytes() + nonce.length + sealed.length)
-                            .put(prefix.array())
-                            .put(nonce)
-                            .put(sealed)
-                            .array());
+            if (algorithm == Algorithm.secretbox) {
+                byte[] sealed = Secretbox.seal(key.getEncoded(), nonce, plain.array());
+                return Bytes.wrap(
+                        ByteBuffer.allocate(start + sealed.length)
+                                .put(prefix.array())
+                                .put(nonce)
+                                .put(sealed)
+                                .array());
+            }
+            Cipher cipher = takeCipher(Cipher.ENCRYPT_MODE, nonce, storageKey);
+            byte[] stored = new byte[start + cipher.getOutputSize(plain.sizeBytes())];
+            ByteBuffer.wrap(stored).put(prefix.array()).put(nonce);
+            int end = start + cipher.doFinal(plain.array(), 0, plain.sizeBytes(), stored, start);
+            ciphers.release(cipher);
+            return Bytes.wrap(end == stored.length ? stored : Arrays.copyOf(stored, end));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JDK cannot encrypt with " + algorithm, e);
         }
@@ -101,7 +107,9 @@ final class Provider {
             return Secretbox.open(key.getEncoded(), nonce, stored.array(), start).map(Bytes::wrap);
         }
         try {
-            byte[] plain = aes(Cipher.DECRYPT_MODE, nonce, storageKey, stored.array(), start);
+            Cipher cipher = takeCipher(Cipher.DECRYPT_MODE, nonce, storageKey);
+            byte[] plain = cipher.doFinal(stored.array(), start, stored.sizeBytes() - start);
+            ciphers.release(cipher);
             return Optional.of(Bytes.wrap(plain));
         } catch (BadPaddingException | IllegalBlockSizeException _) {
             return Optional.empty();
@@ -115,7 +123,7 @@ final class Provider {
         return algorithm != Algorithm.aescbc;
     }
 
-    private byte[] aes(int mode, byte[] nonce, Bytes storageKey, byte[] input, int start)
+    private Cipher takeCipher(int mode, byte[] nonce, Bytes storageKey)
             throws GeneralSecurityException {
         Cipher cipher = ciphers.take();
         if (algorithm == Algorithm.aescbc) {
@@ -124,8 +132,6 @@ final class Provider {
             cipher.init(mode, key, new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce));
             cipher.updateAAD(storageKey.array());
         }
-        byte[] output = cipher.doFinal(input, start, input.length - start);
-        ciphers.release(cipher);
-        return output;
+        return cipher;
     }
 }

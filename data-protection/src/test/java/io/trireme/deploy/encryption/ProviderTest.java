@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
@@ -70,5 +71,18 @@ final class ProviderTest {
 
         assertSame(cipher, pool.take());
         assertNotSame(cipher, pool.take());
+    }
+
+    @Test
+    void valuesOfAnyLengthAreRestored() {
+        Bytes key = Bytes.utf8("/registry/core/secrets/a/b");
+        for (var algorithm : Provider.Algorithm.values()) {
+            var provider = new Provider(algorithm, "name", new byte[32]);
+            for (int length : List.of(1, 15, 16, 17, 100_000)) {
+                Bytes plain = Bytes.utf8("x".repeat(length));
+                assertEquals(
+                        Optional.of(plain), provider.decrypt(key, provider.encrypt(key, plain)));
+            }
+        }
     }
 }

@@ -2,7 +2,7 @@ package io.trireme.store.core;
 
 import io.trireme.store.Bytes;
 
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 import java.util.function.Function;
 
 /** Reads what {@link ByteWriter} wrote; bytes that it cannot have written break the invariant. */
@@ -10,26 +10,26 @@ public final class ByteReader {
     /** Above the depth of any valid command, and far below what a stack holds. */
     private static final int DEPTH_MAX = 64;
 
-    private final byte[] array;
-    private int position;
+    private final ByteBuffer in;
     private int depth;
 
     public ByteReader(Bytes bytes) {
-        array = bytes.array();
+        this(ByteBuffer.wrap(bytes.array()));
+    }
+
+    /** Reads the remaining bytes, and leaves the buffer as it is. */
+    ByteReader(ByteBuffer bytes) {
+        in = bytes.slice();
     }
 
     public int readByte() {
         require(1);
-        return array[position++] & 0xff;
+        return in.get() & 0xff;
     }
 
     public long readLong() {
         require(Long.BYTES);
-        long value = 0;
-        for (int i = 0; i < Long.BYTES; i++) {
-            value = (value << Byte.SIZE) | (array[position++] & 0xff);
-        }
-        return value;
+        return in.getLong();
     }
 
     public long readSize() {
@@ -52,9 +52,17 @@ public final class ByteReader {
     }
 
     public Bytes readBytes() {
+        byte[] bytes = new byte[readCount()];
+        in.get(bytes);
+        return Bytes.wrap(bytes);
+    }
+
+    /** As {@link #readBytes}, but returns a reader of them and copies nothing. */
+    ByteReader readPart() {
         int length = readCount();
-        position += length;
-        return Bytes.wrap(Arrays.copyOfRange(array, position - length, position));
+        var part = new ByteReader(in.slice(in.position(), length));
+        in.position(in.position() + length);
+        return part;
     }
 
     /** Reads a part of a recursive structure. */
@@ -78,10 +86,10 @@ public final class ByteReader {
     }
 
     public void requireEnd() {
-        Invariant.check(position == array.length, "nothing follows the end");
+        Invariant.check(!in.hasRemaining(), "nothing follows the end");
     }
 
     private void require(long more) {
-        Invariant.check(more >= 0 && more <= array.length - position, "the bytes end too early");
+        Invariant.check(more >= 0 && more <= in.remaining(), "the bytes end too early");
     }
 }

@@ -8,6 +8,7 @@ import io.trireme.store.LeaseId;
 import io.trireme.store.LeaseOutcome;
 import io.trireme.store.Revision;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -75,7 +76,19 @@ public final class EntryCodec {
 
     /** The entries that stand together as one of the log. */
     public static List<Entry> decodeEntries(Bytes logged) {
-        return ungroup(logged).stream().map(EntryCodec::decodeEntry).toList();
+        return decodeEntries(ByteBuffer.wrap(logged.array()));
+    }
+
+    /** The same from a buffer, of which only the keys and values are copied. */
+    public static List<Entry> decodeEntries(ByteBuffer logged) {
+        var in = new ByteReader(logged);
+        if (in.readByte() != GROUP_FORMAT) {
+            return List.of(new ByteReader(logged).readToEnd(EntryCodec::readEntry));
+        }
+        List<Entry> entries =
+                readList(in, group -> group.readPart().readToEnd(EntryCodec::readEntry));
+        in.requireEnd();
+        return entries;
     }
 
     public static Entry decodeEntry(Bytes bytes) {

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -67,5 +68,32 @@ final class EntryCodecTest {
         var entry = new Entry(new UUID(1, 2), 3, Collections.nCopies(100, command));
 
         assertEquals(entry, EntryCodec.decodeEntry(EntryCodec.encode(entry)));
+    }
+
+    @Test
+    void entriesAreDecodedFromTheMiddleOfAReadOnlyBuffer() {
+        var entry =
+                new Entry(
+                        new UUID(1, -2),
+                        3,
+                        List.of(
+                                new Command.Commit(
+                                        Transaction.put(Bytes.utf8("key"), Bytes.utf8("value")))));
+        for (int count = 1; count <= 3; count++) {
+            byte[] group =
+                    EntryCodec.group(Collections.nCopies(count, EntryCodec.encode(entry))).array();
+            var buffer =
+                    ByteBuffer.allocate(group.length + 9)
+                            .put(4, group)
+                            .asReadOnlyBuffer()
+                            .position(4)
+                            .limit(4 + group.length);
+            assertEquals(Collections.nCopies(count, entry), EntryCodec.decodeEntries(buffer));
+            assertEquals(4, buffer.position());
+            buffer.limit(buffer.limit() - 1);
+            assertThrows(
+                    Invariant.BrokenInvariantException.class,
+                    () -> EntryCodec.decodeEntries(buffer));
+        }
     }
 }

@@ -267,15 +267,23 @@ public final class GroupCommit {
         }
     }
 
-    private RaftClientRequest request(RaftServer server, List<Proposal> sent) {
+    /** A single entry is its own group, and needs no copy. */
+    private static Message grouped(List<Proposal> sent) {
+        if (sent.size() == 1) {
+            return Replies.message(sent.getFirst().request().getMessage().getContent());
+        }
         List<Bytes> entries =
                 sent.stream().map(one -> Replies.bytes(one.request().getMessage())).toList();
+        return Replies.message(EntryCodec.group(entries).array());
+    }
+
+    private RaftClientRequest request(RaftServer server, List<Proposal> sent) {
         return RaftClientRequest.newBuilder()
                 .setClientId(client)
                 .setServerId(server.getId())
                 .setGroupId(group)
                 .setCallId(CallId.getAndIncrement())
-                .setMessage(Replies.message(EntryCodec.group(entries).array()))
+                .setMessage(grouped(sent))
                 .setType(RaftClientRequest.writeRequestType())
                 .setTimeoutMs(limitMillis)
                 .build();

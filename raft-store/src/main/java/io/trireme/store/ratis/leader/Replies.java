@@ -5,6 +5,7 @@ import io.trireme.store.core.EntryCodec;
 import io.trireme.store.core.EntryReply;
 
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 import java.util.List;
@@ -32,7 +33,11 @@ public final class Replies {
 
     /** A message that never prints its content, which may be secret. */
     public static Message message(byte[] array) {
-        return Message.valueOf(UnsafeByteOperations.unsafeWrap(array), () -> "kv");
+        return message(UnsafeByteOperations.unsafeWrap(array));
+    }
+
+    static Message message(ByteString content) {
+        return Message.valueOf(content, () -> "kv");
     }
 
     static Bytes bytes(Message message) {

@@ -1,6 +1,5 @@
 package io.trireme.store.ratis.rows;
 
-import io.trireme.store.Bytes;
 import io.trireme.store.core.Entry;
 import io.trireme.store.core.EntryBounds;
 import io.trireme.store.core.EntryCodec;
@@ -33,7 +32,7 @@ public final class EntryWrite implements StateTransition.Parts, AutoCloseable {
 
     /** What stands together in an entry of the log. */
     public static List<Entry> decode(StateMachineLogEntryProto logged) {
-        return EntryCodec.decodeEntries(Bytes.wrap(logged.getLogData().toByteArray()));
+        return EntryCodec.decodeEntries(logged.getLogData().asReadOnlyByteBuffer());
     }
 
     /** Applies an entry of the log to the rows of a member that does not run. */
