@@ -427,18 +427,18 @@ final class AddonsIT {
 
     @Test
     void onlyAFileFromAnotherPlaceNeedsANameToReplaceAllObjects() throws Exception {
-        for (String place : List.of("v9", "v10", "unrelated")) {
+        for (String place : List.of("team1-v9", "team1-v10", "team2-v10")) {
             Files.createDirectory(directory.resolve(place));
             write(place + "/app.yaml", configMap(place, "a"));
         }
-        cluster.addon(0, "add", directory + "/v9/app.yaml", "--yes");
-        cluster.addon(0, "add", directory + "/v10/app.yaml", "--yes");
+        cluster.addon(0, "add", directory + "/team1-v9/app.yaml", "--yes");
+        cluster.addon(0, "add", directory + "/team1-v10/app.yaml", "--yes");
 
         assertContains(
                 "--name app to replace it",
-                cluster.addon(1, "add", directory + "/unrelated/app.yaml", "--yes"));
-        assertFalse(cluster.exists(MAPS + "v9"));
-        assertEquals("a", value("v10"));
+                cluster.addon(1, "add", directory + "/team2-v10/app.yaml", "--yes"));
+        assertFalse(cluster.exists(MAPS + "team1-v9"));
+        assertEquals("a", value("team1-v10"));
     }
 
     @Test

@@ -199,10 +199,11 @@ public final class Addons implements StatusSource {
                 notes);
     }
 
-    /** The path may hold the number of a version or a build. A chart's source is no path. */
+    /** The path may hold a version, such as v2 or 1.4. A chart's source is no path. */
     private static boolean isSameFile(String source, String earlier) {
+        String version = "\\bv\\d+(\\.\\d+)*|\\d+(\\.\\d+)+";
         return source.startsWith("/")
-                && source.replaceAll("\\d+", "0").equals(earlier.replaceAll("\\d+", "0"));
+                && source.replaceAll(version, "0.0").equals(earlier.replaceAll(version, "0.0"));
     }
 
     void submit(Change.Submission submission, String user)
