@@ -181,7 +181,10 @@ final class ClearTextGuard {
         }
         // A family without pods has no routes into the tunnel, so nothing is steered there.
         Set<IpFamily> used = plan.podRanges().stream().map(IpPrefix::family).collect(toSet());
+        // Its sets are empty, so a rule that needs a member would only cost each packet time.
+        boolean needsMember = line.contains("addr @");
         return Stream.of(IpFamily.values())
+                .filter(family -> !needsMember || used.contains(family))
                 .map(
                         family ->
                                 line.replace("$ip", family.nftHeader())
