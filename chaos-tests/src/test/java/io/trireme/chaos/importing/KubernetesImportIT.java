@@ -146,6 +146,8 @@ final class KubernetesImportIT {
         for (String workload : List.of("deployment/web", "statefulset/db", "daemonset/network")) {
             kubectl("rollout", "status", workload);
         }
+        // Kubernetes binds a claim that is older than its volume only at its next resync.
+        kubectl("wait", "--for=jsonpath={.status.phase}=Bound", "--timeout=1m", "pv/disk");
         String bound = kubectl("create", "token", "reader").out().strip();
         String legacy =
                 json(kubectl("get", "secret/reader-token", "-ojson")).at("/data/token").asString();
