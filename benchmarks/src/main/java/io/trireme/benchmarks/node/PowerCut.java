@@ -155,12 +155,8 @@ final class PowerCut {
 
     /** Watches a server that survives, so that the balancer's failover is not measured. */
     private RunningCommand awaitNotReady(String pod, String survivor) throws IOException {
-        return onGateway(
-                "kubectl",
-                "--kubeconfig=" + cluster.kubeconfig(),
-                "--cache-dir=" + cluster.folder().resolveSibling("kubectl-cache"),
+        return kubectl.start(
                 "--server=" + cluster.apiAddress(survivor),
-                "--namespace=" + namespace,
                 "wait",
                 "endpointslices",
                 "--selector=kubernetes.io/service-name=web",
