@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.api.TriremeRelease;
 import io.trireme.chaos.cluster.Kubectl;
 import io.trireme.chaos.cluster.Manifests;
 import io.trireme.chaos.cluster.Result;
@@ -23,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Upgrades a loaded cluster of each release. An upgrade by hand rolls one server back on the way.
@@ -68,10 +70,24 @@ final class RollingUpgradeIT {
             }
 
             assertEquals(pods, pods(kubectl));
-            var again = cluster.trireme("upgrade apply", "--dry-run", build).requireSuccess();
-            assertTrue(again.out().contains("Nothing to do"), again::describe);
+            for (String server : cluster.servers()) {
+                assertRuns(Path.of(build), cluster.process(server));
+            }
             assertCommandsWork(upgrade.old(), "after");
         }
+    }
+
+    /** A checkout has no build id, so this compares a jar. */
+    private static void assertRuns(Path build, ProcessHandle server) throws Exception {
+        String option = "-Dtrireme.home=";
+        String home =
+                Stream.of(Files.readString(Path.of("/proc/" + server.pid(), "cmdline")).split("\0"))
+                        .filter(argument -> argument.startsWith(option))
+                        .findFirst()
+                        .orElseThrow()
+                        .substring(option.length());
+        String jar = "deploy/target/dist/lib/apiserver-" + TriremeRelease.VERSION + ".jar";
+        assertEquals(-1, Files.mismatch(build.resolve(jar), Path.of(home, jar)), home);
     }
 
     /** For the commands of one build and the servers of another. */
