@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.trireme</groupId>
   <artifactId>trireme</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Trireme</name>
   <description>A highly available Kubernetes control plane with its replicated store built in</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.trireme</groupId>
     <artifactId>trireme</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0</version>
   </parent>
   <artifactId>api-machinery</artifactId>
   <description>The Kubernetes resource model: names, selectors, quantities, schemas, patches, codecs</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.trireme</groupId>
     <artifactId>trireme</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0</version>
   </parent>
   <artifactId>benchmarks</artifactId>
   <description>Measurements that can be repeated, and their goals</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.trireme</groupId>
     <artifactId>trireme</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0</version>
   </parent>
   <artifactId>metrics-server</artifactId>
   <description>The resource metrics API, metrics.k8s.io</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.trireme</groupId>
     <artifactId>trireme</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0</version>
   </parent>
   <artifactId>raft-store</artifactId>
   <description>Replicated, ordered, multi-version key-value store on Apache Ratis and RocksDB</description>
