@@ -1,5 +1,6 @@
 package io.trireme.benchmarks.api;
 
+import io.trireme.benchmarks.Machine;
 import io.trireme.benchmarks.controlplane.TriremeControlPlane;
 import io.trireme.benchmarks.load.Arguments;
 import io.trireme.benchmarks.load.ClosedLoop;
@@ -39,6 +40,7 @@ public final class ColdServer {
         var warmUp = Duration.ofSeconds(given.count("warmup"));
         var rest = Duration.ofSeconds(given.countOrNone("rest"));
         int windows = given.count("windows");
+        System.out.println("Machine: " + Machine.describe());
         try (var controlPlane = TriremeControlPlane.start(given.folder(), List.of())) {
             try (var connection = HttpConnections.open(controlPlane, 1, Protocol.JSON)) {
                 NumberedObjects.createNamespace(connection, NAMESPACE);

@@ -80,7 +80,11 @@ public final class TriremeControlPlane implements MeasuredControlPlane {
     public List<ProcessHandle> processes() throws IOException {
         var processes = new ArrayList<ProcessHandle>();
         for (String server : cluster.servers()) {
-            processes.add(cluster.process(server));
+            try {
+                processes.add(cluster.process(server));
+            } catch (AssertionError e) {
+                throw new IOException(server + " has exited", e);
+            }
         }
         return processes;
     }

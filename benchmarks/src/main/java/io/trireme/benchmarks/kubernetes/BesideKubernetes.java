@@ -159,7 +159,7 @@ public final class BesideKubernetes implements AutoCloseable {
                     label,
                     side,
                     "first 10 s: " + Markdown.number(first) + " ConfigMap creates a second");
-        } catch (IllegalStateException e) {
+        } catch (IOException | IllegalStateException e) {
             cold.fail(Row.CONFIGMAP_PROTOBUF, side);
             print(label, side, "first 10 s: FAILED: " + e);
         }

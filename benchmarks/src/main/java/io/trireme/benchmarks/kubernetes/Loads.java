@@ -93,6 +93,8 @@ final class Loads implements AutoCloseable {
 
     Sample measure(Row row, Meter meter)
             throws IOException, InterruptedException, ExecutionException {
+        // Wait before connecting: kube-apiserver closes a new connection that is silent for 32 s.
+        meter.awaitIdleSide();
         return switch (row) {
             case CONFIGMAP, CONFIGMAP_PROTOBUF -> create(configMaps, row.protocol(), meter);
             case POD, POD_PROTOBUF -> create(pods, row.protocol(), meter);

@@ -36,7 +36,6 @@ final class Meter {
     }
 
     Sample measure(Load load) throws IOException, InterruptedException, ExecutionException {
-        awaitIdleSide();
         var switchesBefore = ContextSwitches.of(measured.processes());
         Duration servers = measured.cpuTime();
         Duration client = clientCpuTime();
@@ -58,7 +57,7 @@ final class Meter {
     }
 
     /** Compilers and collectors go on after a load, so the other side gets up to 60 s to finish. */
-    private void awaitIdleSide() throws IOException, InterruptedException {
+    void awaitIdleSide() throws IOException, InterruptedException {
         for (int i = 0; idle.isPresent() && i < QUIET_WINDOWS_MAX; i++) {
             Duration before = idleCpuTime();
             Thread.sleep(QUIET_WINDOW);
