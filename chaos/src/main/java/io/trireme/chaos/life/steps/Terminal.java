@@ -164,10 +164,7 @@ record Terminal(
         Retries.expect(exit.code() == 0, exit.describe());
     }
 
-    /**
-     * Whether the installed build has the commands that came after 0.3.0. Its version number does
-     * not tell until the next release.
-     */
+    /** Whether the installed build has the commands that 0.4.0 added. */
     boolean hasRecoveryCommands() throws IOException {
         return cluster.launcher()
                 .command(Map.of(), "secrets", List.of("--help"))
