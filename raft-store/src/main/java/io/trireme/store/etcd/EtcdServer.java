@@ -39,7 +39,7 @@ public final class EtcdServer implements AutoCloseable {
     private final Server server;
     private final ExecutorService calls;
     private final LongRunningCalls lasting;
-    private final RequireLeaderMonitor vigil;
+    private final RequireLeaderMonitor leaderMonitor;
     private final CallMetrics metrics;
     private final ReplaceableSslContext tls;
 
@@ -47,14 +47,14 @@ public final class EtcdServer implements AutoCloseable {
             Server server,
             ExecutorService calls,
             LongRunningCalls lasting,
-            RequireLeaderMonitor vigil,
+            RequireLeaderMonitor leaderMonitor,
             CallMetrics metrics,
             ReplaceableSslContext tls) {
         this.tls = tls;
         this.server = server;
         this.calls = calls;
         this.lasting = lasting;
-        this.vigil = vigil;
+        this.leaderMonitor = leaderMonitor;
         this.metrics = metrics;
     }
 
@@ -64,9 +64,9 @@ public final class EtcdServer implements AutoCloseable {
      * @throws EtcdStartException if a PEM file cannot be read, or the address is in use
      */
     public static EtcdServer open(EtcdConfig config, Store store) {
-        var door = new EtcdServices(config, store, InstantSource.system(), System::nanoTime);
+        var etcd = new EtcdServices(config, store, InstantSource.system(), System::nanoTime);
         List<ServerServiceDefinition> services =
-                door.services().stream().map(BindableService::bindService).toList();
+                etcd.services().stream().map(BindableService::bindService).toList();
         var metrics = new CallMetrics(services);
         ExecutorService calls =
                 Executors.newThreadPerTaskExecutor(
@@ -88,8 +88,8 @@ public final class EtcdServer implements AutoCloseable {
                             .addTransportFilter(new ClientCertificates())
                             .addStreamTracerFactory(metrics.tracers());
             services.forEach(builder::addService);
-            var vigil = new RequireLeaderMonitor(store, door.lastingCalls()::leaderLost);
-            door.interceptors(vigil::ensureStarted).forEach(builder::intercept);
+            var leaderMonitor = new RequireLeaderMonitor(store, etcd.lastingCalls()::leaderLost);
+            etcd.interceptors(leaderMonitor::ensureStarted).forEach(builder::intercept);
             KvCallDispatch.install(
                     builder, calls, new LoadShedder(System::nanoTime, metrics::callShed));
             Server server = builder.build().start();
@@ -97,7 +97,7 @@ public final class EtcdServer implements AutoCloseable {
                     .addKeyValue("address", server.getListenSockets())
                     .log("etcd API listening");
 
-            return new EtcdServer(server, calls, door.lastingCalls(), vigil, metrics, tls);
+            return new EtcdServer(server, calls, etcd.lastingCalls(), leaderMonitor, metrics, tls);
         } catch (IOException e) {
             calls.close();
             IOException why = cause(e);
@@ -153,7 +153,7 @@ public final class EtcdServer implements AutoCloseable {
      */
     @Override
     public void close() {
-        vigil.close();
+        leaderMonitor.close();
         server.shutdown();
         lasting.close();
         try {
