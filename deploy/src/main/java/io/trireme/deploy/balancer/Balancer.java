@@ -129,6 +129,11 @@ public final class Balancer implements AutoCloseable {
         try (client) {
             var connected = connect();
             if (connected.isEmpty()) {
+                // Hold the client for one more attempt: each of its own retries generates TLS keys.
+                Thread.sleep(probeInterval);
+                connected = connect();
+            }
+            if (connected.isEmpty()) {
                 tellOutage();
                 return;
             }

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
@@ -240,6 +241,21 @@ final class BalancerIT {
                 assertEquals("two:x", connection.ask("x"));
             }
         }
+    }
+
+    @Test
+    void connectionIsHeldForAProbeIntervalWhileAllBackendsRefuse() throws IOException {
+        one.close();
+        two.close();
+        awaitReady(0);
+        long start = System.nanoTime();
+
+        try (var client = new Socket(InetAddress.getLoopbackAddress(), balancer.port())) {
+            client.setSoTimeout(Math.toIntExact(LIMIT.toMillis()));
+            assertEquals(-1, client.getInputStream().read());
+        }
+
+        assertTrue(System.nanoTime() - start >= PROBE_INTERVAL.toNanos());
     }
 
     @Test
