@@ -187,6 +187,7 @@ run_all_tests() {
   need_test_programs
   [[ $groups != *add-ons* ]] || need_add_on_programs
   [[ $groups != *kubeadm* ]] || need_kubeadm_programs
+  [[ $groups != *systemd* ]] || [ "$(id -u)" != 0 ] || need_from_conda_forge traefik traefik
   [[ $groups != *systemd* && $groups != *kubeadm* && $groups != *ceph* && $groups != *arm64* ]] || [ "$(id -u)" != 0 ] || need mmdebstrap "it builds Debian machines" mmdebstrap
   # Debian has no S3 server and no Helm, and not everybody has micromamba.
   PATH=$PATH:$PWD/target/tools/minio/bin:$PWD/target/tools/helm/bin

@@ -65,12 +65,13 @@ final class Procedure {
         }
         for (String machine : machines) {
             for (String command : commands) {
+                System.out.printf("%tT %s# %s%n", System.currentTimeMillis(), machine, command);
                 long start = System.nanoTime();
-                String out = shell.type(machine, complete(command, machine)).requireSuccess().out();
+                Result result = shell.type(machine, complete(command, machine)).requireSuccess();
                 System.out.printf(
-                        "%s# %s (%.0f s)%n%s%n",
-                        machine, command, (System.nanoTime() - start) / 1e9, out);
-                joins.addAll(joinLines(out));
+                        "%s%s(%.0f s)%n",
+                        result.err(), result.out(), (System.nanoTime() - start) / 1e9);
+                joins.addAll(joinLines(result.out()));
             }
         }
         return this;

@@ -120,11 +120,15 @@ final class SystemdInstallIT {
                                     machine,
                                     "DEBIAN_FRONTEND=noninteractive apt-get install -y /opt/trireme.deb criu-")
                             .requireSuccess();
-                    Files.writeString(
-                            machines.file(machine, "/etc/containerd/config.toml"), CONTAINERD);
-                    machines.type(machine, "systemctl restart containerd").requireSuccess();
+                    configureContainerd(machines, machine);
                 });
         return Path.of(deb);
+    }
+
+    static void configureContainerd(SystemdMachines machines, String machine)
+            throws IOException, InterruptedException {
+        Files.writeString(machines.file(machine, "/etc/containerd/config.toml"), CONTAINERD);
+        machines.type(machine, "systemctl restart containerd").requireSuccess();
     }
 
     static void initAndJoin(SystemdMachines machines) throws Exception {

@@ -27,7 +27,7 @@ final class SystemdMachines implements AutoCloseable {
 
     static final Path SCRIPTS =
             Path.of("src/test/resources/io/trireme/chaos/nodes").toAbsolutePath();
-    private static final String SUBNET = "172.31.0.";
+    static final String SUBNET = "172.31.0.";
     static final String GATEWAY = SUBNET + 254;
 
     private final Path directory;

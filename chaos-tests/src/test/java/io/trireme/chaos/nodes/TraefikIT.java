@@ -44,7 +44,7 @@ final class TraefikIT {
             throws Exception {
         AddOns.require("curl", "Debian");
         var cluster = nodes.cluster();
-        cluster.trireme("image import", buildImage().toString()).requireSuccess();
+        cluster.trireme("image import", buildImage(directory, IMAGE).toString()).requireSuccess();
         AddOns.certify(directory, "DNS:web.test");
         namespace.kubectl(
                 "create",
@@ -209,7 +209,7 @@ final class TraefikIT {
     }
 
     /** An image with conda-forge's Traefik, which needs the host's loader and no library. */
-    private Path buildImage() throws IOException, InterruptedException {
+    static Path buildImage(Path directory, String name) throws IOException, InterruptedException {
         Path program = Path.of(AddOns.require("traefik", "conda-forge")).toRealPath();
         Path layer = directory.resolve("layer.tar");
         Programs.HOST.output(
@@ -230,7 +230,7 @@ final class TraefikIT {
         Files.writeString(
                 directory.resolve("manifest.json"),
                 "[{\"Config\": \"config.json\", \"RepoTags\": [\"%s\"], \"Layers\": [\"layer.tar\"]}]"
-                        .formatted(IMAGE));
+                        .formatted(name));
         Path image = directory.resolve("image.tar");
         Programs.HOST.output(
                 "tar",

@@ -9,7 +9,7 @@ dependencies="containerd runc containernetworking-plugins nftables conntrack ipr
 rm -rf "$root.new"
 mkdir -p "$(dirname "$root")"
 mmdebstrap --variant=minbase --skip=cleanup/apt \
-  --include="systemd-sysv,systemd-resolved,libpam-systemd,dbus,procps,kubectl${2:+,$2}" \
+  --include="systemd-sysv,systemd-resolved,libpam-systemd,dbus,procps,curl,kubectl${2:+,$2}" \
   --dpkgopt=force-unsafe-io --aptopt='Acquire::Languages "none"' \
   --customize-hook='rm -f "$1"/var/cache/apt/archives/*.deb' \
   --customize-hook='APT_CONFIG=$MMDEBSTRAP_APT_CONFIG apt-get install -y --download-only --install-recommends '"$dependencies" \

@@ -5,7 +5,7 @@ set -euo pipefail
 work=$1.new
 rm -rf "$work"
 "$(dirname "$0")/systemd-root.sh" "$work/root" \
-  cloud-init,curl,iproute2,openssh-server,python3-apt,ansible-core,wireguard-tools,wireguard-go
+  cloud-init,iproute2,openssh-server,python3-apt,ansible-core,wireguard-tools,wireguard-go
 
 mkdir "$work/mirror"
 cd "$work/mirror"
