@@ -114,7 +114,8 @@ final class PeerParserFuzzTest implements FuzzSuite {
 
     private <T> byte[] frame(Call.Codec<T> codec, T message) throws IOException {
         var out = new ByteArrayOutputStream();
-        codec.encode(codecs.size(), message).write(out);
+        OutgoingFrame frame = codec.encode(codecs.size(), message);
+        frame.write(out);
         codecs.add(codec);
         return out.toByteArray();
     }

@@ -28,7 +28,6 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.ProtoUtils;
 
 import java.io.IOException;
@@ -45,7 +44,7 @@ final class ServedCalls {
     private final RpcParts parts;
 
     /** Who has spoken as a leader on this connection; null if nobody has. */
-    private ByteString leader;
+    private RaftPeerId leader;
 
     ServedCalls(RaftServer server, AppendGuard guard, SnapshotReceiver snapshots, RpcParts parts) {
         this.server = server;
@@ -86,7 +85,7 @@ final class ServedCalls {
         }
         request.getEntriesList().forEach(entry -> offered.add(TermIndex.valueOf(entry)));
         requireContinuation(request.getServerRequest(), request.getLeaderTerm(), offered);
-        leader = request.getServerRequest().getRequestorId();
+        leader = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
         return guard.appendEntries(request).thenApply(this::recordContact);
     }
 
@@ -186,7 +185,7 @@ final class ServedCalls {
 
     private void ended() {
         if (leader != null) {
-            parts.leaderLoss().connectionEnded(RaftPeerId.valueOf(leader));
+            parts.leaderLoss().connectionEnded(leader);
         }
     }
 }

@@ -1,7 +1,5 @@
 package io.trireme.store.ratis.transport;
 
-import io.trireme.store.Bytes;
-
 import java.io.IOException;
 import java.util.function.Function;
 
@@ -28,14 +26,18 @@ public record Call<Q, A>(int kind, Codec<Q> request, Codec<A> reply) {
     }
 
     /** Between a message and its bytes. */
-    public record Codec<T>(Function<T, byte[]> encoder, Decoder<T> decoder) {
+    public record Codec<T>(Function<T, OutgoingFrame.Body> encoder, Decoder<T> decoder) {
+        static <T> Codec<T> of(Function<T, byte[]> encoder, Decoder<T> decoder) {
+            return new Codec<>(encoder.andThen(OutgoingFrame.Body::of), decoder);
+        }
+
         /** For what is sent as a {@code T}. */
         public <U> Codec<U> map(Function<U, T> to, Function<T, U> from) {
             return new Codec<>(to.andThen(encoder), bytes -> from.apply(decoder.decode(bytes)));
         }
 
-        Frame encode(int kind, T message) {
-            return new Frame(kind, Bytes.wrap(encoder.apply(message)));
+        OutgoingFrame encode(int kind, T message) {
+            return new OutgoingFrame(kind, encoder.apply(message));
         }
 
         T decode(Frame frame) throws IOException {

@@ -32,6 +32,9 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+
+import java.io.IOException;
 
 /** All that members ask of each other, in Ratis' own messages where it has some. */
 public final class Calls {
@@ -79,8 +82,7 @@ public final class Calls {
 
     /** A member's term and role, for a linearizable read (decision 0019). */
     public static final Call<RaftRpcRequestProto, Bytes> STANDING =
-            new Call<>(
-                    6, proto(RaftRpcRequestProto.parser()), new Codec<>(Bytes::array, Bytes::wrap));
+            new Call<>(6, proto(RaftRpcRequestProto.parser()), Codec.of(Bytes::array, Bytes::wrap));
 
     public static final Call<GroupListRequest, GroupListReply> LIST_GROUPS =
             new Call<>(
@@ -128,33 +130,42 @@ public final class Calls {
     public static final Call<String, MemberVersion> VERSION =
             new Call<>(
                     11,
-                    new Codec<>(Bytes::array, Bytes::wrap).map(Bytes::utf8, Bytes::toUtf8),
-                    new Codec<>(MemberVersion::encode, MemberVersion::decode));
+                    Codec.of(Bytes::array, Bytes::wrap).map(Bytes::utf8, Bytes::toUtf8),
+                    Codec.of(MemberVersion::encode, MemberVersion::decode));
 
     /** A status report of the program that embeds the member; empty if it has none. */
     public static final Call<Bytes, Bytes> REPORT =
             new Call<>(
-                    12,
-                    new Codec<>(Bytes::array, Bytes::wrap),
-                    new Codec<>(Bytes::array, Bytes::wrap));
+                    12, Codec.of(Bytes::array, Bytes::wrap), Codec.of(Bytes::array, Bytes::wrap));
 
     /** A health probe. Older builds reject it and keep the connection (decision 0041). */
     public static final Call<HealthMessage, HealthMessage> HEALTH =
             new Call<>(
                     13,
-                    new Codec<>(HealthMessage::encode, HealthMessage::decode),
-                    new Codec<>(HealthMessage::encode, HealthMessage::decode));
+                    Codec.of(HealthMessage::encode, HealthMessage::decode),
+                    Codec.of(HealthMessage::encode, HealthMessage::decode));
 
     /** A comparison of histories, also between clusters. Older builds reject it (decision 0060). */
     public static final Call<HistoryMessage, HistoryMessage> HISTORY =
             new Call<>(
                     14,
-                    new Codec<>(HistoryMessage::encode, HistoryMessage::decode),
-                    new Codec<>(HistoryMessage::encode, HistoryMessage::decode));
+                    Codec.of(HistoryMessage::encode, HistoryMessage::decode),
+                    Codec.of(HistoryMessage::encode, HistoryMessage::decode));
 
     private Calls() {}
 
     private static <T extends MessageLite> Codec<T> proto(Parser<T> parser) {
-        return new Codec<>(MessageLite::toByteArray, parser::parseFrom);
+        return new Codec<>(
+                message -> new OutgoingFrame.Body(message.getSerializedSize(), message::writeTo),
+                bytes -> parse(parser, bytes));
+    }
+
+    /** The message's byte strings share the array, so keeping one of them keeps all of it. */
+    private static <T> T parse(Parser<T> parser, byte[] bytes) throws IOException {
+        var in = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
+        in.enableAliasing(true);
+        T message = parser.parseFrom(in);
+        in.checkLastTagWas(0);
+        return message;
     }
 }

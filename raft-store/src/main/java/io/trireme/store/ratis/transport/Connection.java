@@ -12,7 +12,6 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +35,7 @@ final class Connection implements AutoCloseable {
 
     private static final int KEEPALIVE_PROBES = 3;
 
-    private final Socket socket;
+    private final BufferedSocket socket;
     private final int bodyBytesMax;
     private final Executor longWrites = OnDemandThread.named("store-peer-write");
     private SSLSocket secure;
@@ -44,7 +43,7 @@ final class Connection implements AutoCloseable {
     /** A body up to this size fits into the socket's empty buffer with room to spare. */
     private int shortBytesMax;
 
-    Connection(Socket socket, int bodyBytesMax) {
+    Connection(BufferedSocket socket, int bodyBytesMax) {
         this.socket = socket;
         this.bodyBytesMax = bodyBytesMax;
     }
@@ -114,7 +113,7 @@ final class Connection implements AutoCloseable {
      * Never waits for the peer, provided that it has read the frame before. A write that fails
      * closes the connection, of which its reader learns.
      */
-    void send(Frame frame) {
+    void send(OutgoingFrame frame) {
         if (frame.body().sizeBytes() <= shortBytesMax) {
             write(frame);
         } else {
@@ -122,9 +121,9 @@ final class Connection implements AutoCloseable {
         }
     }
 
-    private void write(Frame frame) {
+    private void write(OutgoingFrame frame) {
         try {
-            frame.write(secure.getOutputStream());
+            socket.writeCorked(() -> frame.write(secure.getOutputStream()));
         } catch (IOException e) {
             LOG.atDebug().addKeyValue("peer", this).setCause(e).log("a message was not sent");
             close();

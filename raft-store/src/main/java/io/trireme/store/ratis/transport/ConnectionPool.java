@@ -2,8 +2,6 @@ package io.trireme.store.ratis.transport;
 
 import java.io.IOException;
 import java.net.ProtocolException;
-import java.net.Proxy;
-import java.net.Socket;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,7 +35,7 @@ final class ConnectionPool implements AutoCloseable {
     private Connection opening;
     private boolean closed;
 
-    private record Exchange(Frame request, CompletableFuture<Frame> answer) {
+    private record Exchange(OutgoingFrame request, CompletableFuture<Frame> answer) {
         boolean isOver() {
             return answer.isDone();
         }
@@ -50,7 +48,7 @@ final class ConnectionPool implements AutoCloseable {
     }
 
     /** Who fails the future gives the call up: it is not sent, or its connection is closed. */
-    CompletableFuture<Frame> call(Frame request) {
+    CompletableFuture<Frame> call(OutgoingFrame request) {
         var exchange = new Exchange(request, new CompletableFuture<>());
         synchronized (this) {
             if (closed) {
@@ -116,7 +114,7 @@ final class ConnectionPool implements AutoCloseable {
 
     private void openAnother() {
         if (opening == null && !closed && all.size() < CONNECTIONS_MAX) {
-            var connection = new Connection(new Socket(Proxy.NO_PROXY), bodyBytesMax);
+            var connection = new Connection(new BufferedSocket(), bodyBytesMax);
             Thread.ofPlatform().daemon().name("store-to-" + address).start(() -> run(connection));
             opening = connection;
             all.add(connection);

@@ -33,14 +33,13 @@ final class Failures {
 
     private Failures() {}
 
-    static Frame encode(Throwable failure) {
+    static OutgoingFrame encode(Throwable failure) {
         Throwable cause = JavaUtils.unwrapCompletionException(failure);
         LOG.atLevel(cause instanceof IOException ? Level.DEBUG : Level.WARN)
                 .setCause(cause)
                 .log("a peer's call failed");
-        return new Frame(
-                Frame.FAILURE,
-                Bytes.utf8(cause.getClass().getSimpleName() + SEPARATOR + cause.getMessage()));
+        String text = cause.getClass().getSimpleName() + SEPARATOR + cause.getMessage();
+        return new OutgoingFrame(Frame.FAILURE, OutgoingFrame.Body.of(Bytes.utf8(text).array()));
     }
 
     static IOException decode(Frame frame) {

@@ -5,7 +5,6 @@ import io.trireme.store.Bytes;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 
@@ -18,10 +17,7 @@ record Frame(int kind, Bytes body) {
     static final int REPLY = 0;
     static final int FAILURE = 255;
 
-    private static final int HEAD_BYTES = 5;
-
-    /** The most that one TLS record holds (RFC 8446 §5.1). */
-    private static final int RECORD_BYTES = 16 << 10;
+    static final int HEAD_BYTES = 5;
 
     /**
      * @throws EOFException if the stream ends, also between two frames
@@ -43,19 +39,5 @@ record Frame(int kind, Bytes body) {
             throw new EOFException("the peer closed the connection");
         }
         return bytes;
-    }
-
-    /** Each write is a packet, so the head goes with the body's start; the rest is not copied. */
-    void write(OutputStream stream) throws IOException {
-        int start = Math.min(body.sizeBytes(), RECORD_BYTES - HEAD_BYTES);
-        stream.write(
-                ByteBuffer.allocate(HEAD_BYTES + start)
-                        .put((byte) kind)
-                        .putInt(body.sizeBytes())
-                        .put(body.array(), 0, start)
-                        .array());
-        if (start < body.sizeBytes()) {
-            stream.write(body.array(), start, body.sizeBytes() - start);
-        }
     }
 }

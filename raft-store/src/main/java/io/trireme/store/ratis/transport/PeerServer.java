@@ -8,7 +8,6 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Queue;
@@ -34,7 +33,7 @@ public final class PeerServer implements AutoCloseable {
 
     private static final Duration ACCEPT_RETRY = Duration.ofSeconds(1);
 
-    private final ServerSocket listener;
+    private final BufferedSocket.Listener listener;
     private final PeerTls tls;
     private final int messageBytesMax;
     private final Supplier<Routes> routes;
@@ -43,7 +42,10 @@ public final class PeerServer implements AutoCloseable {
     private final Thread acceptor;
 
     private PeerServer(
-            ServerSocket listener, PeerTls tls, int messageBytesMax, Supplier<Routes> routes) {
+            BufferedSocket.Listener listener,
+            PeerTls tls,
+            int messageBytesMax,
+            Supplier<Routes> routes) {
         this.listener = listener;
         this.tls = tls;
         this.messageBytesMax = messageBytesMax;
@@ -61,7 +63,7 @@ public final class PeerServer implements AutoCloseable {
     public static PeerServer open(
             InetSocketAddress address, PeerTls tls, int messageBytesMax, Supplier<Routes> routes)
             throws IOException {
-        var listener = new ServerSocket();
+        var listener = new BufferedSocket.Listener();
         try {
             listener.bind(address, CONNECTIONS_MAX);
         } catch (IOException e) {
@@ -137,7 +139,7 @@ public final class PeerServer implements AutoCloseable {
         try {
             Frame request = connection.read();
             while (true) {
-                CompletableFuture<Frame> answer = served.answer(request);
+                CompletableFuture<OutgoingFrame> answer = served.answer(request);
                 var _ = answer.thenAccept(connection::send);
                 request = connection.read();
                 if (!answer.isDone()) {

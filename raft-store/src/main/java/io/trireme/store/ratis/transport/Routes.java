@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Who answers the calls of one connection. Only that connection's thread uses it. */
 public final class Routes {
-    private final Map<Integer, Handler<Frame, Frame>> handlers = new HashMap<>();
+    private final Map<Integer, Handler<Frame, OutgoingFrame>> handlers = new HashMap<>();
     private final Runnable onEnd;
 
     /**
@@ -36,9 +36,9 @@ public final class Routes {
     }
 
     /** Never fails: a failure is an answer too. */
-    CompletableFuture<Frame> answer(Frame request) {
+    CompletableFuture<OutgoingFrame> answer(Frame request) {
         try {
-            Handler<Frame, Frame> handler = handlers.get(request.kind());
+            Handler<Frame, OutgoingFrame> handler = handlers.get(request.kind());
             if (handler == null) {
                 throw new ProtocolException(Call.unknown(request.kind()));
             }

@@ -53,7 +53,7 @@ import javax.net.ssl.SSLSocket;
 final class PeerTransportTest {
     private static final int BYTES_MAX = 8 << 20;
     private static final Duration LONG = Duration.ofSeconds(30);
-    private static final Call.Codec<Bytes> BYTES = new Call.Codec<>(Bytes::array, Bytes::wrap);
+    private static final Call.Codec<Bytes> BYTES = Call.Codec.of(Bytes::array, Bytes::wrap);
     private static final Call<Bytes, Bytes> ECHO = new Call<>(1, BYTES, BYTES);
 
     /** Is answered when the test says so. */
@@ -261,7 +261,7 @@ final class PeerTransportTest {
     @Test
     void aPeerThatReadsNothingHoldsUpNobodyWhoAnswersIt() throws Exception {
         try (SSLSocket deaf = tls.handshakeAsClient(connect(), "127.0.0.1")) {
-            new Frame(HOLD.kind(), HELLO).write(deaf.getOutputStream());
+            BYTES.encode(HOLD.kind(), HELLO).write(deaf.getOutputStream());
 
             assertTimeoutPreemptively(
                     LONG, () -> held.take().complete(Bytes.wrap(new byte[8 * BYTES_MAX])));
@@ -279,8 +279,8 @@ final class PeerTransportTest {
     @Test
     void aSecondCallBeforeTheAnswerEndsTheConnection() throws Exception {
         try (SSLSocket hasty = tls.handshakeAsClient(connect(), "127.0.0.1")) {
-            new Frame(HOLD.kind(), HELLO).write(hasty.getOutputStream());
-            new Frame(HOLD.kind(), HELLO).write(hasty.getOutputStream());
+            BYTES.encode(HOLD.kind(), HELLO).write(hasty.getOutputStream());
+            BYTES.encode(HOLD.kind(), HELLO).write(hasty.getOutputStream());
 
             await().until(() -> ended.get() == 1);
             assertEquals(1, held.size());
