@@ -51,7 +51,7 @@ final class LogHooks {
         RaftLog log = division.getRaftLog();
         Object worker = PrivateMember.LOG_WORKER.get(log);
         PrivateMember.FLUSH_INDEX.set(worker, new FlushIndex(log.getFlushIndex()));
-        PrivateMember.WORKER_METRICS.set(worker, new TaskTimers(division.getMemberId()));
+        PrivateMember.WORKER_METRICS.set(worker, new TaskTimers(division.getMemberId(), worker));
         PrivateMember.LOG_STORAGE.set(log, new VoteStorage(storage));
     }
 
@@ -83,14 +83,20 @@ final class LogHooks {
 
     /** The timer that the log worker starts before each task and stops after it. */
     private final class TaskTimers extends SegmentedRaftLogMetrics {
-        TaskTimers(RaftGroupMemberId member) {
+        private final Object worker;
+
+        TaskTimers(RaftGroupMemberId member, Object worker) {
             super(member);
+            this.worker = worker;
         }
 
         @Override
         public UncheckedAutoCloseable startTaskExecutionTimer(Class<?> task) {
             return switch (task.getSimpleName()) {
-                case "WriteLog" -> super.startTaskExecutionTimer(task);
+                case "WriteLog" -> {
+                    replaceChecksum();
+                    yield super.startTaskExecutionTimer(task);
+                }
                 case "StartLogSegment" ->
                         followedBy(task, List.of(durable::syncDirectory, durable::syncMark));
                 case "FinalizeLogSegment", "PurgeLog" ->
@@ -106,6 +112,15 @@ final class LogHooks {
                 }
                 default -> throw new IllegalStateException("unknown task of Ratis' log: " + task);
             };
+        }
+
+        /** Each segment has a new stream, which resets its checksum before each entry. */
+        private void replaceChecksum() {
+            Object stream = PrivateMember.SEGMENT_STREAM.get(worker);
+            if (stream != null
+                    && !(PrivateMember.STREAM_CHECKSUM.get(stream) instanceof LogChecksum)) {
+                PrivateMember.STREAM_CHECKSUM.set(stream, new LogChecksum());
+            }
         }
 
         private UncheckedAutoCloseable followedBy(

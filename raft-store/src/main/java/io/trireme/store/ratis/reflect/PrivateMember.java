@@ -31,6 +31,8 @@ public enum PrivateMember {
     PURGE(method("raftlog.segmented.SegmentedRaftLog", "purgeImpl", long.class)),
     FLUSH_INDEX(field("raftlog.segmented.SegmentedRaftLogWorker", "flushIndex")),
     WORKER_METRICS(field("raftlog.segmented.SegmentedRaftLogWorker", "raftLogMetrics")),
+    SEGMENT_STREAM(field("raftlog.segmented.SegmentedRaftLogWorker", "out")),
+    STREAM_CHECKSUM(field("raftlog.segmented.SegmentedRaftLogOutputStream", "checksum")),
     CLOSE_SEGMENT(
             method(
                     "raftlog.segmented.SegmentedRaftLogWorker",

@@ -34,6 +34,8 @@ final class PrivateMemberTest {
                 protected CompletableFuture<Long> purgeImpl(long)
                 private final RaftLogIndex flushIndex
                 private final SegmentedRaftLogMetrics raftLogMetrics
+                private volatile SegmentedRaftLogOutputStream out
+                private final PureJavaCrc32C checksum
                 void closeLogSegment(LogSegment)
                 LogSegment getOpenSegment()
                 void rollOpenSegment(boolean)
