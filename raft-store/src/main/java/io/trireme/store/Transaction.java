@@ -58,14 +58,22 @@ public record Transaction(List<Compare> compares, List<Operation> then, List<Ope
 
     /** Returns whether no branch writes. */
     public boolean readsOnly() {
-        return Stream.concat(then.stream(), otherwise.stream())
-                .allMatch(
-                        operation ->
-                                switch (operation) {
-                                    case Operation.Get _ -> true;
-                                    case Operation.Put _, Operation.Delete _ -> false;
-                                    case Operation.Nested(var inner) -> inner.readsOnly();
-                                });
+        return readOnly(then) && readOnly(otherwise);
+    }
+
+    private static boolean readOnly(List<Operation> operations) {
+        for (Operation operation : operations) {
+            boolean reads =
+                    switch (operation) {
+                        case Operation.Get _ -> true;
+                        case Operation.Put _, Operation.Delete _ -> false;
+                        case Operation.Nested(var inner) -> inner.readsOnly();
+                    };
+            if (!reads) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Rejects operations that would write the same key twice. */

@@ -2,6 +2,7 @@ package io.trireme.store.core;
 
 import io.trireme.store.Bytes;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /** Appends numbers and strings of bytes; big-endian. */
@@ -45,6 +46,20 @@ public final class ByteWriter {
         System.arraycopy(bytes.array(), 0, array, length, bytes.sizeBytes());
         length += bytes.sizeBytes();
         return this;
+    }
+
+    /** As {@link #writeBytes}, for the remaining bytes of a buffer, which stays as it is. */
+    void writeBuffer(ByteBuffer bytes) {
+        int count = bytes.remaining();
+        writeSize(count);
+        reserve(count);
+        bytes.get(bytes.position(), array, length, count);
+        length += count;
+    }
+
+    /** Returns the bytes without a copy. */
+    ByteBuffer toBuffer() {
+        return ByteBuffer.wrap(array, 0, length);
     }
 
     public Bytes toBytes() {

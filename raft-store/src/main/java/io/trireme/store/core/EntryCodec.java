@@ -33,6 +33,15 @@ public final class EntryCodec {
     private EntryCodec() {}
 
     public static Bytes encode(Entry entry) {
+        return write(entry).toBytes();
+    }
+
+    /** As {@link #encode(Entry)}, but saves the copy into an array of the exact size. */
+    public static ByteBuffer encodeToBuffer(Entry entry) {
+        return write(entry).toBuffer();
+    }
+
+    private static ByteWriter write(Entry entry) {
         long size = ENTRY_OVERHEAD_BYTES;
         for (Command command : entry.commands()) {
             size += sizeBytes(command);
@@ -42,7 +51,7 @@ public final class EntryCodec {
         writeUuid(out, entry.client());
         out.writeLong(entry.sequence());
         writeList(out, entry.commands(), EntryCodec::writeCommand);
-        return out.toBytes();
+        return out;
     }
 
     /**
@@ -53,14 +62,24 @@ public final class EntryCodec {
         if (encoded.size() == 1) {
             return encoded.getFirst();
         }
+        return writeGroup(encoded.stream().map(one -> ByteBuffer.wrap(one.array())).toList())
+                .toBytes();
+    }
+
+    /** As {@link #group}, but copies each entry only once. */
+    public static ByteBuffer groupBuffers(List<ByteBuffer> encoded) {
+        return encoded.size() == 1 ? encoded.getFirst() : writeGroup(encoded).toBuffer();
+    }
+
+    private static ByteWriter writeGroup(List<ByteBuffer> encoded) {
         int size = 1 + GROUP_OVERHEAD_BYTES;
-        for (Bytes one : encoded) {
-            size += GROUP_OVERHEAD_BYTES + one.sizeBytes();
+        for (ByteBuffer one : encoded) {
+            size += GROUP_OVERHEAD_BYTES + one.remaining();
         }
         var out = new ByteWriter(size);
         out.writeByte(GROUP_FORMAT);
-        writeList(out, encoded, ByteWriter::writeBytes);
-        return out.toBytes();
+        writeList(out, encoded, ByteWriter::writeBuffer);
+        return out;
     }
 
     /** What was given to {@link #group}. */

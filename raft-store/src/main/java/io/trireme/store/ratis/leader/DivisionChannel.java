@@ -12,6 +12,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,7 +68,7 @@ public final class DivisionChannel implements LeaderChannel {
     }
 
     @Override
-    public CompletableFuture<RaftClientReply> write(RaftPeerId leader, byte[] entry) {
+    public CompletableFuture<RaftClientReply> write(RaftPeerId leader, ByteString entry) {
         RaftClientRequest request =
                 RaftClientRequest.newBuilder()
                         .setClientId(client)
@@ -87,7 +88,7 @@ public final class DivisionChannel implements LeaderChannel {
                             request,
                             Duration.ofNanos(
                                     AttemptLimit.nanos(
-                                            MILLISECONDS.toNanos(attemptMillis), entry.length)));
+                                            MILLISECONDS.toNanos(attemptMillis), entry.size())));
         } catch (IOException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -12,6 +12,8 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 import java.io.IOException;
 import java.util.List;
@@ -93,7 +95,7 @@ public final class EntryDelivery {
      */
     List<CommandOutcome> deliver(Entry entry, long deadlineNanos)
             throws InterruptedException, SessionExpiredException {
-        byte[] bytes = EntryCodec.encode(entry).array();
+        ByteString bytes = UnsafeByteOperations.unsafeWrap(EntryCodec.encodeToBuffer(entry));
         boolean mayBeApplied = false;
         Throwable cause = null;
         long leaderless = Math.min(deadlineNanos, System.nanoTime() + leaderlessNanos);
@@ -109,7 +111,7 @@ public final class EntryDelivery {
                 continue;
             }
             leaderless = System.nanoTime() + leaderlessNanos;
-            long limit = Math.min(left, AttemptLimit.nanos(attemptNanos, bytes.length));
+            long limit = Math.min(left, AttemptLimit.nanos(attemptNanos, bytes.size()));
             switch (attempt(leader.get(), entry, bytes, limit)) {
                 case Answered(EntryReply.Applied(var outcomes)) -> {
                     return outcomes;
@@ -144,7 +146,7 @@ public final class EntryDelivery {
         }
     }
 
-    private Attempt attempt(RaftPeerId leader, Entry entry, byte[] bytes, long limitNanos)
+    private Attempt attempt(RaftPeerId leader, Entry entry, ByteString bytes, long limitNanos)
             throws InterruptedException {
         CompletableFuture<RaftClientReply> answer = channel.write(leader, bytes);
         try {

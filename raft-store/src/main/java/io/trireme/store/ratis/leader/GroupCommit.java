@@ -21,8 +21,10 @@ import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -272,9 +274,11 @@ public final class GroupCommit {
         if (sent.size() == 1) {
             return Replies.message(sent.getFirst().request().getMessage().getContent());
         }
-        List<Bytes> entries =
-                sent.stream().map(one -> Replies.bytes(one.request().getMessage())).toList();
-        return Replies.message(EntryCodec.group(entries).array());
+        List<ByteBuffer> entries =
+                sent.stream()
+                        .map(one -> one.request().getMessage().getContent().asReadOnlyByteBuffer())
+                        .toList();
+        return Replies.message(UnsafeByteOperations.unsafeWrap(EntryCodec.groupBuffers(entries)));
     }
 
     private RaftClientRequest request(RaftServer server, List<Proposal> sent) {

@@ -2,6 +2,7 @@ package io.trireme.store.ratis.leader;
 
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 import java.io.IOException;
 import java.util.Optional;
@@ -18,5 +19,5 @@ public interface LeaderChannel {
      */
     Optional<RaftPeerId> leader() throws IOException;
 
-    CompletableFuture<RaftClientReply> write(RaftPeerId leader, byte[] entry);
+    CompletableFuture<RaftClientReply> write(RaftPeerId leader, ByteString entry);
 }

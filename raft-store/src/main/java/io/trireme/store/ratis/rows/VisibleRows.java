@@ -12,6 +12,8 @@ import org.rocksdb.WriteOptions;
  * write, or the one before an entry that is being written in parts.
  */
 final class VisibleRows implements AutoCloseable {
+    private static final int RESERVED_BYTES_MAX = 16 << 20;
+
     private final RocksDB db;
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
     private final RowCache cache = new RowCache();
@@ -39,7 +41,9 @@ final class VisibleRows implements AutoCloseable {
     }
 
     synchronized void write(PendingRows pending) throws RocksDBException {
-        try (var batch = new WriteBatch()) {
+        // Reserve the room, or the batch copies its large values each time it grows.
+        try (var batch =
+                new WriteBatch(Math.clamp(pending.changedBytes(), 0, RESERVED_BYTES_MAX))) {
             for (var change : pending.changes().entrySet()) {
                 byte[] row = change.getKey().array();
                 if (change.getValue().isPresent()) {

@@ -21,6 +21,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -70,7 +71,7 @@ final class EntryDeliveryTest {
         }
 
         @Override
-        public CompletableFuture<RaftClientReply> write(RaftPeerId leader, byte[] entry) {
+        public CompletableFuture<RaftClientReply> write(RaftPeerId leader, ByteString entry) {
             stopping = true;
             return CompletableFuture.failedFuture(answer);
         }
@@ -191,7 +192,7 @@ final class EntryDeliveryTest {
             }
 
             @Override
-            public CompletableFuture<RaftClientReply> write(RaftPeerId to, byte[] entry) {
+            public CompletableFuture<RaftClientReply> write(RaftPeerId to, ByteString entry) {
                 leader = successor;
                 return to.equals(successor)
                         ? completedFuture(ScriptedLeader.applied(ENTRY))

@@ -12,6 +12,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 import java.util.Collections;
 import java.util.List;
@@ -71,8 +72,8 @@ final class ScriptedLeader implements LeaderChannel {
     }
 
     @Override
-    public CompletableFuture<RaftClientReply> write(RaftPeerId leader, byte[] bytes) {
-        Entry entry = EntryCodec.decodeEntry(Bytes.wrap(bytes));
+    public CompletableFuture<RaftClientReply> write(RaftPeerId leader, ByteString bytes) {
+        Entry entry = EntryCodec.decodeEntry(Bytes.wrap(bytes.toByteArray()));
         received.add(entry);
         return script.apply(entry);
     }
