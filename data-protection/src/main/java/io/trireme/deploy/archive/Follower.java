@@ -39,6 +39,10 @@ final class Follower {
     static final KeyRange ALL = KeyRange.prefix(Bytes.EMPTY);
 
     private static final long BLOCK_BYTES = 256 << 10;
+
+    /** Several blocks share the checks of the keys and the position, which read many files. */
+    private static final long PENDING_BYTES = 4 << 20;
+
     private static final Duration FLUSH = Duration.ofSeconds(1);
 
     /** An idle archive records this often that nothing has changed. */
@@ -292,11 +296,11 @@ final class Follower {
             }
             seenAt = now;
             for (ArchivedChange change : changes) {
-                if (pendingBytes >= BLOCK_BYTES && change.revision() > seen) {
+                if (pendingBytes >= PENDING_BYTES && change.revision() > seen) {
                     flush();
                 }
                 pending.add(change);
-                pendingBytes += change.change().entry().map(KeyValue::sizeBytes).orElse(128L);
+                pendingBytes += sizeBytes(change);
                 seen = change.revision();
             }
             seen = Math.max(seen, progress);
@@ -324,7 +328,7 @@ final class Follower {
             // Nothing may be appended behind a write that failed half way.
             following = false;
             guard.recordPosition();
-            files.append(written, seen, seenAt, pending);
+            appendPending();
             following = true;
             written = seen;
             flushSoon = false;
@@ -332,6 +336,29 @@ final class Follower {
             pendingBytes = 0;
             flushedNanos = System.nanoTime();
         }
+    }
+
+    /** Cuts blocks between revisions. Each has the time at which the next change was seen. */
+    private void appendPending() throws IOException {
+        long after = written;
+        int first = 0;
+        long blockBytes = 0;
+        for (int i = 0; i < pending.size(); i++) {
+            ArchivedChange next = pending.get(i);
+            if (blockBytes >= BLOCK_BYTES && next.revision() > pending.get(i - 1).revision()) {
+                long last = pending.get(i - 1).revision();
+                files.append(after, last, next.change().time(), pending.subList(first, i));
+                after = last;
+                first = i;
+                blockBytes = 0;
+            }
+            blockBytes += sizeBytes(next);
+        }
+        files.append(after, seen, seenAt, pending.subList(first, pending.size()));
+    }
+
+    private static long sizeBytes(ArchivedChange archived) {
+        return archived.change().entry().map(KeyValue::sizeBytes).orElse(128L);
     }
 
     private void stop() throws IOException {

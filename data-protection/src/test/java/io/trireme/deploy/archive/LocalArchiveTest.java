@@ -27,6 +27,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -63,6 +64,32 @@ final class LocalArchiveTest {
                             server.archive
                                     .history()
                                     .state(Follower.ALL, Revision.INITIAL, _ -> true));
+        }
+    }
+
+    @Test
+    void backlogOfLargeValuesIsCutIntoBlocks() throws IOException {
+        try (var server = new TestArchive(directory).start()) {
+            server.values("/k");
+            server.stop();
+            var values = new ArrayList<String>();
+            for (int i = 0; i < 16; i++) {
+                values.add(i + "v".repeat(300 << 10));
+                server.put("/k", values.getLast());
+            }
+
+            assertEquals(values, server.start().values("/k"));
+
+            server.stop();
+            Path path = TestArchive.files(server.directory(), "open-").getFirst();
+            var counts = new ArrayList<Integer>();
+            try (var reader =
+                    new SegmentReader(path, SegmentReader.findWhole(path).orElseThrow())) {
+                while (reader.next()) {
+                    counts.add(reader.changes(KeyRange.single(Bytes.utf8("/k"))).size());
+                }
+            }
+            assertEquals(values.size(), Collections.frequency(counts, 1));
         }
     }
 
