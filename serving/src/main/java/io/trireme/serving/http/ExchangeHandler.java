@@ -189,14 +189,6 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
 
     private void dispatch(ChannelHandlerContext ctx) {
         var reply = new ReplyChannel(ctx.channel(), server.limits().stallMax());
-        if (!http1) {
-            // A task of its own for the end would wake the event loop a second time.
-            reply.endWholeReplyWith(
-                    () -> {
-                        connection.flushSoon();
-                        ended(ctx, true);
-                    });
-        }
         dispatch(ctx, reply, Optional.empty());
     }
 
@@ -280,11 +272,29 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
                 reply.abort();
             }
             server.bodyBudget().release(whole.reservedBytes());
-            server.exchanges().ended(reply);
             boolean goOn = sent && goesOn[0] && !reply.isConnectionRetired();
-            if (!reply.endsOnLoop()) {
-                ctx.executor().execute(() -> ended(ctx, goOn));
+            try {
+                ctx.executor()
+                        .execute(
+                                () -> {
+                                    sendWhole(ctx, reply);
+                                    ended(ctx, goOn);
+                                });
+            } finally {
+                // Report the end last: a stopping server then closes the connection.
+                server.exchanges().ended(reply);
             }
+        }
+    }
+
+    private void sendWhole(ChannelHandlerContext ctx, ReplyChannel reply) {
+        if (!reply.writeWhole()) {
+            return;
+        }
+        if (http1) {
+            ctx.flush();
+        } else {
+            connection.flushSoon();
         }
     }
 

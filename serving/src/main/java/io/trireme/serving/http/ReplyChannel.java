@@ -3,10 +3,10 @@ package io.trireme.serving.http;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
+import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.LastHttpContent;
@@ -71,9 +71,8 @@ final class ReplyChannel {
 
     private volatile boolean retired;
 
-    // Used by the request's thread.
-    private Runnable wholeReplyEnd;
-    private boolean endsOnLoop;
+    /** Set by the request's thread, before it hands the end of the exchange to the event loop. */
+    private FullHttpResponse whole;
 
     ReplyChannel(Channel channel, Duration stallMax) {
         this.channel = channel;
@@ -88,8 +87,9 @@ final class ReplyChannel {
 
     /** Sends bytes of the body, which must not be changed afterwards. */
     void writeBody(byte[] bytes) throws IOException {
-        for (int at = 0; at < bytes.length; at += SLICE_MAX) {
-            int size = Math.min(SLICE_MAX, bytes.length - at);
+        int sliceMax = sliceMax();
+        for (int at = 0; at < bytes.length; at += sliceMax) {
+            int size = Math.min(sliceMax, bytes.length - at);
             reserve(size);
             writeBody(Unpooled.wrappedBuffer(bytes, at, size), size);
         }
@@ -156,43 +156,35 @@ final class ReplyChannel {
     }
 
     /**
-     * Sends a whole reply at once, which costs the event loop one task instead of three; the
-     * channel must not be used afterwards.
+     * Keeps a whole reply for {@link #writeWhole}, so that the reply and the end of the exchange
+     * wake the event loop only once. The channel must not be used afterwards.
      *
      * @param body at most {@link #SLICE_MAX} bytes, which must not be changed afterwards
      */
     void finishWith(HttpResponse head, byte[] body) throws IOException {
         reserve(body.length);
         finishes();
-        var whole =
+        whole =
                 new DefaultFullHttpResponse(
                         head.protocolVersion(),
                         head.status(),
                         Unpooled.wrappedBuffer(body),
                         head.headers(),
                         EmptyHttpHeaders.INSTANCE);
-        ChannelFutureListener written = done -> release(body.length, done.isSuccess());
-        if (wholeReplyEnd == null) {
-            var _ = channel.writeAndFlush(whole).addListener(written);
-            return;
+    }
+
+    /**
+     * Writes the reply of {@link #finishWith}, on the event loop and without a flush.
+     *
+     * @return whether there was one
+     */
+    boolean writeWhole() {
+        if (whole == null) {
+            return false;
         }
-        endsOnLoop = true;
-        channel.eventLoop()
-                .execute(
-                        () -> {
-                            var _ = channel.write(whole).addListener(written);
-                            wholeReplyEnd.run();
-                        });
-    }
-
-    /** Makes {@link #finishWith} run an action on the event loop, in place of its flush. */
-    void endWholeReplyWith(Runnable action) {
-        wholeReplyEnd = action;
-    }
-
-    /** Whether the action of {@link #endWholeReplyWith} was handed to the event loop. */
-    boolean endsOnLoop() {
-        return endsOnLoop;
+        int size = whole.content().readableBytes();
+        var _ = channel.write(whole).addListener(done -> release(size, done.isSuccess()));
+        return true;
     }
 
     /** Says goodbye over a WebSocket; the channel must not be used afterwards. */

@@ -132,8 +132,24 @@ final class ReplySender {
             channel.finishWith(head, body);
         } else {
             channel.writeHead(head);
-            channel.writeBody(body);
+            writeLarge(body, channel);
             channel.finish();
+        }
+    }
+
+    private void writeLarge(byte[] body, ReplyChannel channel) throws IOException {
+        if (body.length <= ReplyChannel.IN_FLIGHT_MAX || !bulkPermits.tryAcquire()) {
+            channel.writeBody(body);
+            return;
+        }
+        try {
+            channel.bulk(true);
+            channel.writeBody(body);
+            channel.bulk(false);
+            // Keep the permit until the client has read what it allowed.
+            channel.awaitCapacity();
+        } finally {
+            bulkPermits.release();
         }
     }
 

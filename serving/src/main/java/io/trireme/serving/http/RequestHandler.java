@@ -26,7 +26,8 @@ public interface RequestHandler {
     @FunctionalInterface
     interface Target {
         /**
-         * Sends a reply and returns when its body is written.
+         * Sends a reply and returns when its body is written. A small whole reply goes out only
+         * when the handler returns.
          *
          * @throws IOException the client is gone or too slow, or the body could not be made
          */
