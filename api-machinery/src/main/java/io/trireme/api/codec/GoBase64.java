@@ -1,12 +1,16 @@
 package io.trireme.api.codec;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import tools.jackson.core.JsonParser;
+
 /**
  * Base64 as Go's standard encoding reads it: padded, line ends ignored. The canonical form has no
  * line ends.
  */
 final class GoBase64 {
     /** A table, because comparisons would be mispredicted for most digits of a large Secret. */
-    private static final boolean[] DIGITS = new boolean[128];
+    private static final boolean[] DIGITS = new boolean[256];
 
     static {
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
@@ -18,6 +22,34 @@ final class GoBase64 {
 
     static String canonical(String text) {
         return isCanonical(text) ? text : rebuilt(text);
+    }
+
+    /**
+     * As above, of a parser's current string. A canonical one is copied from the parser's input,
+     * because the parser would decode it to chars and copy it twice more.
+     */
+    static String canonical(JsonParser parser, byte[] input) {
+        // A parser of text, as for malformed UTF-8, has no byte offsets.
+        int quote = (int) parser.currentTokenLocation().getByteOffset();
+        if (quote >= 0) {
+            int start = quote + 1;
+            int end = afterDigits(input, start);
+            for (int padding = 0; padding < 2 && JsonBytes.at(input, end) == '='; padding++) {
+                end++;
+            }
+            if (JsonBytes.at(input, end) == '"' && (end - start) % 4 == 0) {
+                return new String(input, start, end - start, ISO_8859_1);
+            }
+        }
+        return canonical(parser.getString());
+    }
+
+    private static int afterDigits(byte[] input, int start) {
+        int i = start;
+        while (i < input.length && DIGITS[input[i] & 0xff]) {
+            i++;
+        }
+        return i;
     }
 
     private static boolean isCanonical(String text) {

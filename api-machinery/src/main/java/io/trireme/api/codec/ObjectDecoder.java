@@ -19,6 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -90,6 +91,19 @@ public final class ObjectDecoder {
      *     number into Go struct field ConfigMap.data of type string}
      */
     public static Decoded conform(ObjectNode tree, Schema schema) {
+        return conform(tree, schema, ObjectDecoder::base64OfTree);
+    }
+
+    private static String base64OfTree(JsonParser parser) {
+        return GoBase64.canonical(parser.getString());
+    }
+
+    private String base64OfBody(JsonParser parser) {
+        return GoBase64.canonical(parser, body);
+    }
+
+    private static Decoded conform(
+            ObjectNode tree, Schema schema, Function<JsonParser, String> base64) {
         Json.requireReadable(tree);
         StrictErrors errors = new StrictErrors();
         if (isCustom(schema)) {
@@ -106,7 +120,7 @@ public final class ObjectDecoder {
         tree.optional("apiVersion").ifPresent(version -> header.set("apiVersion", version));
         try (JsonParser parser = tree.traverse(ObjectReadContext.empty())) {
             parser.nextToken();
-            SchemaReader reader = new SchemaReader(parser, errors);
+            SchemaReader reader = new SchemaReader(parser, errors, base64);
             ObjectNode object = reader.object(schema);
             reader.failure()
                     .ifPresent(
@@ -170,7 +184,7 @@ public final class ObjectDecoder {
             ParsedTree tree = json(() -> Json.parseNotingDuplicates(body));
             return custom(tree.value(), List.of(), tree.duplicateFields());
         }
-        Read read = json(() -> Json.read(body, parser -> read(parser, errors)));
+        Read read = json(() -> Json.read(body, parser -> read(parser, errors, this::base64OfBody)));
         return finish(read, List.of(), errors);
     }
 
@@ -195,7 +209,10 @@ public final class ObjectDecoder {
         }
         StrictErrors errors = new StrictErrors();
         try (JsonParser parser = tree.value().traverse(ObjectReadContext.empty())) {
-            return finish(read(parser, errors), tree.duplicateFields(), errors);
+            return finish(
+                    read(parser, errors, ObjectDecoder::base64OfTree),
+                    tree.duplicateFields(),
+                    errors);
         }
     }
 
@@ -211,7 +228,8 @@ public final class ObjectDecoder {
         requireAccepted(found);
         Decoded content;
         try {
-            content = conform(message.read(envelope.content()), schema);
+            // The message has encoded its bytes fields itself, so they need no check.
+            content = conform(message.read(envelope.content()), schema, JsonParser::getString);
         } catch (ProtobufFormatException malformed) {
             throw refusals.cannotBeHandled(found, malformed.getMessage());
         } catch (ApiStatusException malformed) {
@@ -220,7 +238,7 @@ public final class ObjectDecoder {
         return new Decoded(named(found, content.object()), List.of(), List.of());
     }
 
-    private Read read(JsonParser parser, StrictErrors errors) {
+    private Read read(JsonParser parser, StrictErrors errors, Function<JsonParser, String> base64) {
         JsonToken first = parser.nextToken();
         if (first == null) {
             throw Json.malformed("unexpected end of JSON input");
@@ -231,7 +249,7 @@ public final class ObjectDecoder {
                     ? new Read(NODES.objectNode(), "", "", null)
                     : new Read(null, name(first), "", null);
         }
-        SchemaReader reader = new SchemaReader(parser, errors);
+        SchemaReader reader = new SchemaReader(parser, errors, base64);
         ObjectNode object = reader.object(schema);
         return new Read(
                 object,

@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Function;
 
 /**
  * Reads one value as its schema knows it. Named definitions behave as the Go structs they stand
@@ -39,9 +40,14 @@ final class SchemaReader {
     private final Position position = new Position();
     private final StrictErrors errors;
     private final TreeReader trees;
+    private final Function<JsonParser, String> base64;
     private String failure;
 
-    SchemaReader(JsonParser parser, StrictErrors errors) {
+    /**
+     * @param base64 reads the current string as canonical base64, or throws {@link Unreadable}
+     */
+    SchemaReader(JsonParser parser, StrictErrors errors, Function<JsonParser, String> base64) {
+        this.base64 = base64;
         this.parser = parser;
         this.errors = errors;
         // What is opaque to the schema may hold a key twice: nobody reports that.
@@ -216,12 +222,11 @@ final class SchemaReader {
         if (token != JsonToken.VALUE_STRING) {
             return mismatch(schema);
         }
-        String text = TreeReader.text(parser);
         try {
             return switch (schema.format().orElse("")) {
-                case "byte" -> NODES.stringNode(GoBase64.canonical(text));
-                case "date-time" -> time(schema, text);
-                default -> NODES.stringNode(text);
+                case "byte" -> NODES.stringNode(base64.apply(parser));
+                case "date-time" -> time(schema, TreeReader.text(parser));
+                default -> NODES.stringNode(TreeReader.text(parser));
             };
         } catch (Unreadable unreadable) {
             return fail(unreadable.getMessage());

@@ -39,7 +39,7 @@ public final class WithoutManagedFields {
             return json;
         }
         int start = value - MANAGED_FIELDS.length;
-        int end = afterValue(value);
+        int end = JsonBytes.afterValue(json, value);
         if (at(end) == ',') {
             end++;
         } else if (at(end) != '}') {
@@ -68,8 +68,8 @@ public final class WithoutManagedFields {
             if (isAt(i, name)) {
                 return i + name.length;
             }
-            int colon = afterString(i);
-            int end = afterValue(colon + 1);
+            int colon = JsonBytes.afterString(json, i);
+            int end = JsonBytes.afterValue(json, colon + 1);
             if (at(colon) != ':' || at(end) != ',') {
                 return NONE;
             }
@@ -86,48 +86,7 @@ public final class WithoutManagedFields {
         return i == text.length;
     }
 
-    private int afterValue(int start) {
-        return switch (at(start)) {
-            case '"' -> afterString(start);
-            case '{', '[' -> afterBrackets(start);
-            default -> afterWord(start);
-        };
-    }
-
-    private int afterString(int quote) {
-        int i = quote + 1;
-        while (i < json.length && json[i] != '"') {
-            i += json[i] == '\\' ? 2 : 1;
-        }
-        return i + 1;
-    }
-
-    private int afterBrackets(int open) {
-        int depth = 0;
-        int i = open;
-        do {
-            switch (at(i)) {
-                case '"' -> i = afterString(i) - 1;
-                case '{', '[' -> depth++;
-                case '}', ']' -> depth--;
-                default -> {}
-            }
-            i++;
-        } while (depth > 0 && i < json.length);
-        return i;
-    }
-
-    /** Of a number, true, false or null. */
-    private int afterWord(int start) {
-        int i = start;
-        while (Character.isLetterOrDigit(at(i)) || at(i) == '.' || at(i) == '-' || at(i) == '+') {
-            i++;
-        }
-        return i;
-    }
-
-    /** Zero, which is in no JSON, behind the end. */
     private int at(int index) {
-        return index < json.length ? json[index] : 0;
+        return JsonBytes.at(json, index);
     }
 }

@@ -13,7 +13,38 @@ import java.util.List;
 
 final class SelectedFieldsTest {
     private static String read(String json, List<List<String>> paths) {
-        return SelectedFields.of(paths).read(json.getBytes(UTF_8)).toString();
+        var fields = SelectedFields.of(paths);
+        String stored = fields.readStored(json.getBytes(UTF_8)).toString();
+        assertEquals(fields.read(json.getBytes(UTF_8)).toString(), stored, json);
+        return stored;
+    }
+
+    @Test
+    void whitespaceEscapedNamesAndDuplicatesAreReadAsByTheParser() {
+        for (String json :
+                List.of(
+                        " {\"a\":{\"b\":1}}",
+                        "{\"c\": 2,\"a\":{\"b\":1}}",
+                        "{\"a\":{\"b\": 1}}",
+                        "{\"a\":{\"b\":1 }}",
+                        "{\"\\u0061\":{\"b\":1}}",
+                        "{\"a\":{\"b\":2},\"a\":{\"b\":1}}")) {
+            assertEquals("{\"a\":{\"b\":1}}", read(json, List.of(List.of("a", "b"))));
+        }
+    }
+
+    @Test
+    void specialCharactersAreFoundAtEveryOffsetOfALongString() {
+        for (String special : List.of("", "\\\"", "\\\\", "\\n", "é", "}")) {
+            for (int offset = 0; offset < 80; offset++) {
+                String text = '"' + "x".repeat(offset) + special + "y".repeat(offset) + '"';
+                assertEquals(
+                        "{\"b\":" + text + "}",
+                        read(
+                                "{\"a\":[%1$s],\"b\":%1$s,\"c\":%1$s}".formatted(text),
+                                List.of(List.of("b"))));
+            }
+        }
     }
 
     @Test

@@ -90,7 +90,8 @@ final class WireWriter {
     private void require(int count) {
         if (count > start) {
             int used = size();
-            byte[] larger = new byte[Math.max(bytes.length * 2, Math.addExact(used, count) * 2)];
+            byte[] larger =
+                    new byte[Math.max(bytes.length * 2, Math.addExact(used + FIRST_BYTES, count))];
             System.arraycopy(bytes, start, larger, larger.length - used, used);
             start = larger.length - used;
             bytes = larger;

@@ -50,8 +50,19 @@ public record StoredJson(byte[] bytes, int metadataAt, int versionAt) implements
 
     /** The object as a client sees it; a version of 0 is left out (a dry run has none). */
     public byte[] withVersion(long version) {
+        return withVersion(version, 0);
+    }
+
+    /** As {@link #withVersion(long)}, followed by a newline. */
+    public byte[] lineWithVersion(long version) {
+        byte[] line = withVersion(version, 1);
+        line[line.length - 1] = '\n';
+        return line;
+    }
+
+    private byte[] withVersion(long version, int spareBytes) {
         byte[] field = versionField(version);
-        byte[] whole = Arrays.copyOf(bytes, bytes.length + field.length);
+        byte[] whole = Arrays.copyOf(bytes, bytes.length + field.length + spareBytes);
         System.arraycopy(field, 0, whole, versionAt, field.length);
         System.arraycopy(
                 bytes, versionAt, whole, versionAt + field.length, bytes.length - versionAt);

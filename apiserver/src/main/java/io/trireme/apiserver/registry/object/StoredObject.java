@@ -20,13 +20,23 @@ import java.util.Optional;
  *
  * @param path the object's part of its key, if it was read or listed, so that its encodings are
  *     worth keeping; else empty
+ * @param source the tree that this request wrote the body from; must not be modified
  */
-public record StoredObject(ObjectBody body, Revision revision, String path) {
+public record StoredObject(
+        ObjectBody body, Revision revision, String path, Optional<ObjectNode> source) {
     /** The size of the objects that are parsed and converted together. */
     private static final long BATCH_BYTES = 1 << 20;
 
     public StoredObject(ObjectBody body, Revision revision) {
         this(body, revision, "");
+    }
+
+    public StoredObject(ObjectBody body, Revision revision, String path) {
+        this(body, revision, path, Optional.empty());
+    }
+
+    public static StoredObject written(ObjectNode source, byte[] json, Revision revision) {
+        return new StoredObject(StoredJson.of(json), revision, "", Optional.of(source));
     }
 
     static StoredObject of(KeyValue entry) {

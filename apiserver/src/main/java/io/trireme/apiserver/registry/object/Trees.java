@@ -95,8 +95,13 @@ public final class Trees {
      * fields of built-in kinds stand as Go writes them.
      */
     public static byte[] stored(ObjectNode object) {
+        return Json.write(storedTree(object));
+    }
+
+    /** The tree that {@link #stored} writes. It shares values with the object. */
+    public static ObjectNode storedTree(ObjectNode object) {
         Json.requireReadable(object);
-        return Json.write(arranged(ordered(object)));
+        return arranged(ordered(object));
     }
 
     /** With the fields of a built-in kind as Go writes them; a custom resource as it is. */

@@ -1,7 +1,6 @@
 package io.trireme.apiserver.registry.read;
 
 import io.trireme.api.codec.SelectedFields;
-import io.trireme.api.codec.WithoutManagedFields;
 import io.trireme.api.definition.CustomVersion;
 import io.trireme.api.resource.ResourceDefinition;
 import io.trireme.apiserver.registry.cache.CachedObject;
@@ -91,8 +90,7 @@ public final class FieldIndex implements ObjectIndexer {
     @Override
     public CachedObject index(String path, KeyValue entry) {
         byte[] bytes = entry.value().array();
-        byte[] unmanaged = WithoutManagedFields.ofObject(bytes);
-        var tree = read.read(unmanaged);
+        var tree = read.readStored(bytes);
         var meta = tree.path("metadata");
         var labels = new HashMap<String, String>();
         for (var label : meta.path("labels").properties()) {
@@ -115,7 +113,7 @@ public final class FieldIndex implements ObjectIndexer {
                 name,
                 VALUES.shared(labels),
                 VALUES.shared(fields),
-                cost.bytes(unmanaged, meta, fields));
+                cost.bytes(bytes, meta, fields));
     }
 
     /** What a selector compares; the empty string if there is nothing. */

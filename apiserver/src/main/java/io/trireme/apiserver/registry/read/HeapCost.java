@@ -1,5 +1,6 @@
 package io.trireme.apiserver.registry.read;
 
+import io.trireme.api.codec.WithoutManagedFields;
 import io.trireme.api.resource.ResourceDefinition;
 
 import tools.jackson.databind.JsonNode;
@@ -50,7 +51,7 @@ enum HeapCost {
     }
 
     /**
-     * @param json the object without its managed fields, which no reader keeps
+     * @param json the stored object
      * @param metadata with name, namespace, labels, owner references and finalizers
      * @param fields the selectable fields
      */
@@ -77,7 +78,8 @@ enum HeapCost {
                     case DECODED -> true;
                 };
         if (decoded) {
-            return entry + decodedBytes(json);
+            // No reader keeps the managed fields.
+            return entry + decodedBytes(WithoutManagedFields.ofObject(json));
         }
         return this == EVENT ? entry : entry + labels + metadataBytes(metadata);
     }

@@ -37,7 +37,11 @@ public final class Renderer {
             return new Envelope(apiVersion(form), kind(form), content(form, object)).seal();
         }
         if (form.shape() == ReplyForm.Shape.OBJECT && resource.view().identity()) {
-            return object.json().withVersion(object.revision().value());
+            long version = object.revision().value();
+            // Compact JSON ends with a newline, and adding it later would copy the object again.
+            return form.pretty()
+                    ? object.json().withVersion(version)
+                    : object.json().lineWithVersion(version);
         }
         return Json.write(tree(form, served(object), true));
     }
@@ -81,10 +85,19 @@ public final class Renderer {
     }
 
     private ObjectNode servedInProtobuf(StoredObject object) {
-        return resource.view().identity()
-                ? (ObjectNode)
-                        Json.parseForProtobuf(object.json().withVersion(object.revision().value()))
-                : served(object);
+        if (!resource.view().identity()) {
+            return served(object);
+        }
+        if (object.source().isEmpty()) {
+            return (ObjectNode)
+                    Json.parseForProtobuf(object.json().withVersion(object.revision().value()));
+        }
+        var source = object.source().get();
+        var copy = source.objectNode().setAll(source);
+        copy.putObject("metadata")
+                .setAll(ObjectMeta.of(source))
+                .put("resourceVersion", object.revision().toString());
+        return copy;
     }
 
     private ObjectNode served(StoredObject object) {

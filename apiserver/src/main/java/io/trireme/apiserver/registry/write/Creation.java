@@ -201,7 +201,8 @@ public final class Creation {
                         : Optional.of(StoredObject.of(object, Revision.ZERO));
             }
             HeapQuota.admitCreate(context);
-            byte[] json = Trees.stored(object);
+            var tree = Trees.storedTree(object);
+            byte[] json = Json.write(tree);
             var unchanged = parents.unchanged(context, name, attempt > 0);
             switch (storage.put(
                     key,
@@ -211,7 +212,7 @@ public final class Creation {
                     context.fence(),
                     () -> OverQuotaWrites.allowsCreate(context, json))) {
                 case ObjectStorage.Outcome.Committed(var revision) -> {
-                    return Optional.of(StoredObject.of(json, revision));
+                    return Optional.of(StoredObject.written(tree, json, revision));
                 }
                 case ObjectStorage.Outcome.Raced _ -> {
                     return Optional.empty();
