@@ -2,6 +2,8 @@
 # The command `./trireme test`. Sourced; its functions run in the root of the checkout.
 
 results=target/tests
+# Nightly steps share the programs in target/tools, so all must ask for one version.
+kubernetes_version=1.34
 
 test_help() {
   cat <<'HELP'
@@ -51,8 +53,8 @@ need_add_on_programs() {
   need_without_service docker-registry "tests pull images from it" docker-registry
   compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || need_stopped postgresql "tests fail a database over" pg_ctlcluster
   need_stopped patroni "tests let it elect a primary"
-  need_from_conda_forge kube-apiserver kubernetes-server
-  need_from_conda_forge kube-controller-manager kubernetes-server
+  need_from_conda_forge kube-apiserver "kubernetes-server=$kubernetes_version"
+  need_from_conda_forge kube-controller-manager "kubernetes-server=$kubernetes_version"
   need_from_conda_forge traefik traefik
   need_from_conda_forge minio minio-server
   need_from_conda_forge helm kubernetes-helm
@@ -60,8 +62,8 @@ need_add_on_programs() {
 
 need_kubeadm_programs() {
   local program
-  for program in kube-{apiserver,controller-manager,scheduler}; do need_from_conda_forge "$program" kubernetes-server=1.34; done
-  for program in kubeadm kubelet kube-proxy; do need_from_conda_forge "$program" kubernetes-node=1.34; done
+  for program in kube-{apiserver,controller-manager,scheduler}; do need_from_conda_forge "$program" "kubernetes-server=$kubernetes_version"; done
+  for program in kubeadm kubelet kube-proxy; do need_from_conda_forge "$program" "kubernetes-node=$kubernetes_version"; done
   need_from_conda_forge coredns coredns
 }
 
@@ -188,6 +190,8 @@ run_all_tests() {
   [[ $groups != *add-ons* ]] || need_add_on_programs
   [[ $groups != *kubeadm* ]] || need_kubeadm_programs
   [[ $groups != *systemd* ]] || [ "$(id -u)" != 0 ] || need_from_conda_forge traefik traefik
+  [[ "${maven[*]} " != *'-Ddifferential.apiserver=kube-apiserver '* ]] ||
+    need_from_conda_forge kube-apiserver "kubernetes-server=$kubernetes_version"
   [[ $groups != *systemd* && $groups != *kubeadm* && $groups != *ceph* && $groups != *arm64* ]] || [ "$(id -u)" != 0 ] || need mmdebstrap "it builds Debian machines" mmdebstrap
   # Debian has no S3 server and no Helm, and not everybody has micromamba.
   PATH=$PATH:$PWD/target/tools/minio/bin:$PWD/target/tools/helm/bin

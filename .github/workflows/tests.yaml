@@ -20,6 +20,11 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: ${{ runner.temp }}/bin/micromamba
+          init-shell: none
+      - run: sudo install "$RUNNER_TEMP/bin/micromamba" /usr/local/bin/ # sudo has its own PATH
       - run: sudo .ci/run
       - uses: actions/upload-artifact@v4
         if: always()
@@ -33,15 +38,23 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # `scenarios` needs the recordings, `apply` a kube-apiserver, and `add-ons` Traefik.
-        step: [simulation, fuzz, chaos, overload, restarts, image, package, systemd, ceph, upgrade, power-cuts, random-faults, against]
+        # `scenarios` reports itself as skipped, because the recordings are not in the repository.
+        step: [scenarios, simulation, fuzz, parsers, apply, add-ons, chaos, overload, restarts, image, package, systemd, kubeadm, ceph, arm64, upgrade, power-cuts, random-faults, life, against]
     steps:
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # `upgrade` and `against` build the releases
+          fetch-depth: 0 # `upgrade`, `life` and `against` build the releases
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: ${{ runner.temp }}/bin/micromamba
+          init-shell: none
+      - run: sudo install "$RUNNER_TEMP/bin/micromamba" /usr/local/bin/ # sudo has its own PATH
+      - run: sudo apt-get update && sudo apt-get install -y debian-archive-keyring # mmdebstrap verifies Debian with it
       - run: sudo .ci/nightly ${{ matrix.step }}
       - uses: actions/upload-artifact@v4
         if: always()
         with:
           name: ${{ matrix.step }}
-          path: target/nightly
+          path: |
+            target/nightly
+            !target/nightly/packages

@@ -83,6 +83,29 @@ final class NightlyScriptTest {
     }
 
     @Test
+    void workflowRunsEveryStep() throws Exception {
+        String steps = run("unknown").output().strip().replaceFirst("(?s).*only: ", "");
+
+        assertEquals(
+                List.of("step: [" + steps.replace(" ", ", ") + "]"),
+                Files.readAllLines(Path.of("../.github/workflows/tests.yaml")).stream()
+                        .map(String::strip)
+                        .filter(line -> line.startsWith("step:"))
+                        .toList());
+    }
+
+    @Test
+    void stepWithOnlySkippedTestsIsReportedAsSkipped() throws Exception {
+        Files.writeString(
+                clone.resolve("trireme"), "#!/bin/sh\necho 0 passed, 0 failed, 4 skipped\n");
+
+        var ended = run("scenarios");
+
+        assertEquals(0, ended.code(), ended::output);
+        assertTrue(ended.output().matches("(?s)scenarios +skipped .*"), ended::output);
+    }
+
+    @Test
     void oneStepRunsAlone() throws Exception {
         var ended = run("fuzz");
         assertEquals(0, ended.code(), ended::output);
