@@ -139,6 +139,10 @@ public record Availability(JsonNode cluster, List<Problem> problems) {
             notes.add("operation in progress: " + cluster.at("/operation/text").asString(""));
         }
         next().ifPresent(notes::add);
+        if (level().orElse(0) == HaLevels.HIGHEST) {
+            notes.add(
+                    "This HA level holds only for clients that use a virtual IP or a load balancer, which status cannot check.");
+        }
         return notes;
     }
 

@@ -158,6 +158,17 @@ final class DiagnosisTest {
     }
 
     @Test
+    void highestLevelNamesWhatItCannotCheck() {
+        cluster.servers.values().forEach(server -> server.fastFailover = true);
+        nodes = new NodeCounts(3, 3, 3, 3);
+
+        Availability availability = Availability.of(document());
+
+        assertEquals(Optional.of(HaLevels.HIGHEST), availability.level());
+        assertTrue(availability.notes().getLast().contains("a virtual IP or a load balancer"));
+    }
+
+    @Test
     void missingFactsAreNeverHealthy() {
         feature =
                 _ -> {
