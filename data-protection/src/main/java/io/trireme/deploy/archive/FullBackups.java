@@ -119,7 +119,10 @@ final class FullBackups {
                 file.write(out -> FullBackup.write(backup, out));
             }
             long sizeBytes = Files.size(file.part());
-            if (sizeBytes > settings.sizeBytesMax() / 2) {
+            // Allow more than half: ciphertext does not compress, and a full store is a little
+            // above its quota.
+            // The changes until the next full backup still fit.
+            if (sizeBytes > settings.sizeBytesMax() / 8 * 5) {
                 throw new IOException(
                         "a full backup has %d MiB; set archive-max-bytes to at least twice that"
                                 .formatted(Math.ceilDiv(sizeBytes, 1 << 20)));

@@ -315,6 +315,32 @@ final class LocalArchiveTest {
         }
     }
 
+    @Test
+    void fullBackupMayBeSlightlyLargerThanHalfOfTheLimit() throws Exception {
+        try (var server = new TestArchive(directory, "--archive-max-bytes=1200000").start()) {
+            server.stop();
+            var files = new LocalArchive(server.directory(), 1_200_000);
+            files.recover();
+            var fulls =
+                    new FullBackups(
+                            server.config,
+                            server.store,
+                            files,
+                            server.clock,
+                            _ -> server.freeBytes);
+            for (int i = 1; i <= 6; i++) {
+                archiveNewKey(server, files, i);
+            }
+            assertTrue(fulls.take((_, time) -> time).sizeBytes() > 600_000);
+
+            archiveNewKey(server, files, 7);
+            archiveNewKey(server, files, 8);
+            var failure = assertThrows(IOException.class, () -> fulls.take((_, time) -> time));
+            assertTrue(failure.getMessage().contains("set archive-max-bytes"), failure::getMessage);
+            files.close();
+        }
+    }
+
     /** Adds 100,000 random bytes, and reads them back. */
     private static void archiveNewKey(TestArchive server, LocalArchive files, int number)
             throws IOException {

@@ -48,10 +48,11 @@ public record ArchiveSettings(
     }
 
     static ArchiveSettings load(Settings settings) {
+        long sizeBytesDefault = Math.max(4L << 30, 2 * SpaceSettings.load(settings).quotaBytes());
         var loaded =
                 new ArchiveSettings(
                         durationOrOff(settings, "archive-retention"),
-                        settings.bytes("archive-max-bytes", 4L << 30, 1L << 20, 1L << 50),
+                        settings.bytes("archive-max-bytes", sizeBytesDefault, 1L << 20, 1L << 50),
                         settings.findText("archive-url")
                                 .filter(url -> !url.isBlank())
                                 .map(ArchiveUrl::ofSetting),

@@ -185,6 +185,19 @@ final class ServerConfigTest {
     }
 
     @Test
+    void archiveGrowsWithTheQuotaUnlessConfigured() throws IOException {
+        assertEquals(4L << 30, archiveLimit());
+        assertEquals(4L << 30, archiveLimit("--quota-backend-bytes=64MiB"));
+        assertEquals(8L << 30, archiveLimit("--quota-backend-bytes=4GiB"));
+        assertEquals(
+                1L << 30, archiveLimit("--quota-backend-bytes=4GiB", "--archive-max-bytes=1GiB"));
+    }
+
+    private long archiveLimit(String... arguments) throws IOException {
+        return load(GOOD, arguments).backups().archive().sizeBytesMax();
+    }
+
+    @Test
     void quotaIsEtcdsUnlessConfigured() throws IOException {
         assertEquals(2L << 30, load(GOOD).space().quotaBytes());
         assertEquals(64 << 20, load(GOOD, "--quota-backend-bytes=64MiB").space().quotaBytes());
