@@ -7,6 +7,7 @@ import org.rocksdb.BloomFilter;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
+import org.rocksdb.IndexShorteningMode;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
@@ -64,6 +65,9 @@ final class RocksOptions implements AutoCloseable {
     /** Turns off the collector's other trigger, a run of neighbouring deletions. */
     private static final int NO_WINDOW = 0;
 
+    /** RocksDB would make shards of 512 KiB, and reading one large value would empty a shard. */
+    private static final int CACHE_SHARD_BITS = 3;
+
     private final LRUCache cache;
     private final BloomFilter filter = new BloomFilter(FILTER_BITS_PER_KEY);
     private final TablePropertiesCollectorFactory deletions =
@@ -73,7 +77,7 @@ final class RocksOptions implements AutoCloseable {
     private final Options options = withInsertHints();
 
     RocksOptions(StoreLimits limits) {
-        this.cache = new LRUCache(limits.blockCacheBytes());
+        this.cache = new LRUCache(limits.blockCacheBytes(), CACHE_SHARD_BITS);
         options.setTablePropertiesCollectorFactory(List.of(deletions));
         options.setCreateIfMissing(true)
                 .setParanoidChecks(true)
@@ -121,6 +125,8 @@ final class RocksOptions implements AutoCloseable {
                 .setPartitionFilters(true)
                 .setMetadataBlockSize(METADATA_BLOCK_BYTES)
                 .setPinTopLevelIndexAndFilter(true)
+                // With shortened keys, a seek just behind a large value would read that value.
+                .setIndexShortening(IndexShorteningMode.kNoShortening)
                 .setBlockSize(BLOCK_BYTES)
                 .setFilterPolicy(filter)
                 .setFormatVersion(5);

@@ -2,6 +2,7 @@ package io.trireme.store.ratis.rows;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.store.Bytes;
 import io.trireme.store.ratis.config.StoreLimits;
@@ -12,14 +13,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Random;
 
-/** When deletions make RocksDB rewrite its files. */
+/** The reads and compactions that the options cause. */
 final class RocksOptionsTest {
     private static final int ROWS = 20_000;
 
@@ -63,6 +66,24 @@ final class RocksOptionsTest {
         assertEquals(
                 1,
                 db.getLiveFilesMetaData().stream().mapToLong(LiveFileMetaData::numEntries).sum());
+    }
+
+    @Test
+    void seekBehindALargeValueDoesNotReadIt() throws RocksDBException {
+        byte[] large = new byte[500 << 10];
+        new Random(1).nextBytes(large);
+        db.put(unlogged, Bytes.utf8("k/registry/core/secrets/a").array(), large);
+        db.put(unlogged, Bytes.utf8("m").array(), new byte[16]);
+        flush();
+        db.setPerfLevel(PerfLevel.ENABLE_COUNT);
+        db.getPerfContext().reset();
+
+        try (var iterator = db.newIterator()) {
+            iterator.seek(Bytes.utf8("k/trireme/").array());
+        }
+
+        long readBytes = db.getPerfContext().getBlockReadByte();
+        assertTrue(readBytes > 0 && readBytes < large.length, readBytes + " bytes were read");
     }
 
     private void put(int from, int to) throws RocksDBException {
