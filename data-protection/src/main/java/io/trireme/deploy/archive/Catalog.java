@@ -59,6 +59,18 @@ record Catalog(List<ArchiveFile> files) {
         return new Catalog(Stream.concat(files.stream(), Stream.of(file)).toList());
     }
 
+    /** Replaces a file, or adds the new one if the old one is absent. */
+    Catalog replacing(ArchiveFile old, ArchiveFile file) {
+        var changed = new ArrayList<>(files);
+        // The open segment, which changes with each block, is near the end.
+        int index = changed.lastIndexOf(old);
+        if (index >= 0) {
+            changed.remove(index);
+        }
+        changed.add(file);
+        return new Catalog(changed);
+    }
+
     Catalog without(Predicate<ArchiveFile> unwanted) {
         return new Catalog(files.stream().filter(unwanted.negate()).toList());
     }

@@ -148,7 +148,7 @@ final class LocalArchive {
                             last,
                             time,
                             open.sizeBytes() + block.limit());
-            catalog = catalog.without(open::equals).with(grown);
+            catalog = catalog.replacing(open, grown);
             open = grown;
         } finally {
             lock.unlock();
@@ -173,7 +173,7 @@ final class LocalArchive {
         out.getFD().sync();
         close();
         Files.move(path(segment), path(segment.closed()), StandardCopyOption.ATOMIC_MOVE);
-        catalog = catalog.without(segment::equals).with(segment.closed());
+        catalog = catalog.replacing(segment, segment.closed());
     }
 
     /** Gives a finished file its name. */
