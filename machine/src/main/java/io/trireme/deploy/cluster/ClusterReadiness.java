@@ -1,5 +1,7 @@
 package io.trireme.deploy.cluster;
 
+import com.google.common.base.Suppliers;
+
 import io.trireme.client.ApiCall;
 import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.admin.Endpoint;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /**
  * The checks that a started local cluster must pass, within one limit that counts from this
@@ -27,6 +30,8 @@ import java.util.function.BiConsumer;
  */
 public final class ClusterReadiness {
     private static final Duration REQUEST_LIMIT = Duration.ofSeconds(2);
+    private static final long PAUSE_MILLIS_MIN = 200;
+    private static final long PAUSE_MILLIS_MAX = 1_000;
     private static final List<String> LEADERS = List.of("controller-manager", "scheduler");
 
     private final LocalCluster cluster;
@@ -34,6 +39,7 @@ public final class ClusterReadiness {
     private final Wait wait;
     private final BiConsumer<String, String> progress;
     private final Set<String> told = new HashSet<>();
+    private final Supplier<Boolean> builtInScheduler = Suppliers.memoize(this::hasBuiltInScheduler);
 
     /**
      * @param progress is told each part once, when it becomes ready
@@ -80,13 +86,19 @@ public final class ClusterReadiness {
                     throw cluster.processes().startFailure(name);
                 }
             }
-            if (!wait.pause()) {
+            if (!wait.every(pauseAfter(wait.elapsed())).pause()) {
                 String logs = CommandHint.of("logs", cluster.folder());
                 throw new IOException(
                         "not ready after %d s: %s; see: %s"
                                 .formatted(wait.limit().toSeconds(), missing, logs));
             }
         }
+    }
+
+    /** A slow start usually lacks CPU time, which each poll takes from the servers. */
+    private static Duration pauseAfter(Duration elapsed) {
+        return Duration.ofMillis(
+                Math.clamp(elapsed.toMillis() / 20, PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX));
     }
 
     private boolean answers(String server) throws IOException, InterruptedException {
@@ -112,7 +124,7 @@ public final class ClusterReadiness {
         for (String leader : LEADERS) {
             Optional<String> holder =
                     Optional.ofNullable(status.leaders().get(leader)).flatMap(LeaseStatus::leader);
-            if (holder.isEmpty() && leader.equals("scheduler") && !hasBuiltInScheduler()) {
+            if (holder.isEmpty() && leader.equals("scheduler") && !builtInScheduler.get()) {
                 tell(leader, "disabled");
             } else if (holder.isEmpty()) {
                 missing = missing.isEmpty() ? "no leader of " + leader : missing;
