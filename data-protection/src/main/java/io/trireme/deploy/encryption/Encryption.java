@@ -3,6 +3,7 @@ package io.trireme.deploy.encryption;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.EncryptionSettings;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.loop.NextChange;
 import io.trireme.deploy.loop.RetryLoop;
 import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.deploy.report.Problem;
@@ -139,9 +140,7 @@ public final class Encryption implements StatusSource, AutoCloseable {
     }
 
     long rotate(Optional<String> keyId) {
-        long generation = rotation.rotate(keyId);
-        loop.wake();
-        return generation;
+        return rotation.rotate(keyId);
     }
 
     void addKey(EncryptionKey key) throws IOException {
@@ -155,12 +154,16 @@ public final class Encryption implements StatusSource, AutoCloseable {
     private Duration reconcile() throws InterruptedException {
         boolean starting = System.nanoTime() - startNanos < STARTUP.toNanos();
         try {
+            NextChange next = NextChange.under(store, PastKeys.PREFIX);
             boolean busy = step();
             if (!starting || !keys.startedEmpty()) {
                 report(status(Consistency.SERIALIZABLE).reason());
             }
             if (busy) {
                 return Duration.ZERO;
+            }
+            if (!starting && plaintextReason.isEmpty() && rotation.isSettled()) {
+                return next.await();
             }
         } catch (StoreException.Unavailable e) {
             // The loop's own pause would delay a new cluster's first Secret.

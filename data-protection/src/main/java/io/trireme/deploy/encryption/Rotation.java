@@ -112,6 +112,18 @@ final class Rotation {
         return true;
     }
 
+    /** Whether this server has nothing to do, also if it becomes the leader. */
+    boolean isSettled() {
+        Keyring keyring = keys.codec().keyring();
+        Agreement agreement = agreement(Consistency.SERIALIZABLE);
+        return keyring.exists()
+                && agreement.find(name).isPresent()
+                && agreement.rules().equals(Optional.of(keyring.rules()))
+                && (keyring.phase() == Phase.CLEAN
+                        || (keyring.phase() == Phase.ERASING
+                                && erased(agreement) >= keyring.generation()));
+    }
+
     boolean isAllowed() {
         return store.clusterVersion().isAtLeast(ClusterVersion.ENCRYPTION);
     }

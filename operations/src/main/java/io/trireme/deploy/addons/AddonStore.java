@@ -7,6 +7,7 @@ import io.trireme.deploy.addons.AddonStatus.Phase;
 import io.trireme.deploy.addons.Change.Action;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.encryption.Encryption;
+import io.trireme.deploy.loop.NextChange;
 import io.trireme.store.Bytes;
 import io.trireme.store.Compare;
 import io.trireme.store.Consistency;
@@ -117,6 +118,10 @@ record AddonStore(Store store) {
             specs.put(name(entry, SPEC), decode(entry, Spec.class).orElse(Spec.UNREADABLE));
         }
         return specs;
+    }
+
+    NextChange nextSpec() {
+        return NextChange.under(store, Bytes.utf8(SPEC));
     }
 
     Optional<Stored<Spec>> findSpec(String name) {

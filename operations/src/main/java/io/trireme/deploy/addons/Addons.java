@@ -13,6 +13,7 @@ import io.trireme.deploy.addons.AddonStore.Stored;
 import io.trireme.deploy.addons.Change.Action;
 import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.loop.NextChange;
 import io.trireme.deploy.loop.RetryLoop;
 import io.trireme.deploy.report.Problem;
 import io.trireme.deploy.report.ServerReports;
@@ -86,17 +87,19 @@ public final class Addons implements StatusSource {
         };
     }
 
-    private Duration poll(AddonController controller, BooleanSupplier leads) {
+    private Duration poll(AddonController controller, BooleanSupplier leads)
+            throws InterruptedException {
+        NextChange next = store.nextSpec();
         Map<String, Spec> specs = store.localSpecs();
         controller.step(leads.getAsBoolean(), specs);
-        if (polls++ % POLLS_PER_WARNING == 0) {
+        if (polls++ % POLLS_PER_WARNING == 0 || specs.isEmpty()) {
             failed =
                     statuses(specs).stream()
                             .filter(one -> one.phase() == Phase.FAILED)
                             .map(AddonStatus::name)
                             .toList();
         }
-        return POLL;
+        return specs.isEmpty() ? next.await() : POLL;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.trireme.deploy.operations;
 
 import com.google.common.base.Throwables;
 
+import io.trireme.deploy.loop.NextChange;
 import io.trireme.deploy.loop.RetryLoop;
 import io.trireme.deploy.operations.Task.Place;
 
@@ -99,7 +100,11 @@ public final class OperationLoops implements AutoCloseable {
     }
 
     private Duration runTask() throws IOException, InterruptedException {
+        NextChange next = operations.nextChange();
         Optional<Operation> operation = operations.find();
+        if (operation.filter(Operation::active).isEmpty()) {
+            return next.await();
+        }
         for (TaskRunner runner : runners) {
             boolean due =
                     operation

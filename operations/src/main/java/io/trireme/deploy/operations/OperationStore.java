@@ -1,5 +1,6 @@
 package io.trireme.deploy.operations;
 
+import io.trireme.deploy.loop.NextChange;
 import io.trireme.store.Bytes;
 import io.trireme.store.Compare;
 import io.trireme.store.Consistency;
@@ -77,6 +78,10 @@ final class OperationStore {
                 throw new IllegalStateException("the stored plan is not that of the operation");
             }
         }
+    }
+
+    NextChange nextChange() {
+        return NextChange.under(store, STATE);
     }
 
     private StoredPlan readPlan() {

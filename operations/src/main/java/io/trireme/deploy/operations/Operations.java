@@ -1,6 +1,7 @@
 package io.trireme.deploy.operations;
 
 import io.trireme.deploy.admin.RejectedException;
+import io.trireme.deploy.loop.NextChange;
 import io.trireme.deploy.operations.OperationStore.Version;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.Consistency;
@@ -279,6 +280,10 @@ public final class Operations implements TaskSource {
         }
         String server = task.get().machine();
         return cluster.findStopObstacle(server).map(why -> server + " cannot stop yet. " + why);
+    }
+
+    NextChange nextChange() {
+        return stored.nextChange();
     }
 
     Version readLocal() {
