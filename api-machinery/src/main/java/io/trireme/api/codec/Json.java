@@ -13,6 +13,7 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
@@ -98,7 +99,8 @@ public final class Json {
 
     /** Compact, in the order of the fields, UTF-8. */
     public static byte[] write(JsonNode value) {
-        return MAPPER.writeValueAsBytes(value);
+        return MAPPER.writeValueAsBytes(
+                value instanceof ObjectNode ? new TreeWriter(value) : value);
     }
 
     /**

@@ -18,10 +18,18 @@ final class JsonBytes {
 
     private JsonBytes() {}
 
-    /** The end of a run of ASCII characters that a JSON string holds without escapes. */
+    /**
+     * The end of a run of ASCII characters that a JSON string holds without escapes. A question
+     * mark ends it too, because {@link String#getBytes} writes one for a character that it cannot
+     * encode.
+     */
     static int afterPlain(byte[] json, int start) {
         int i = start;
-        while (i < json.length && json[i] >= ' ' && json[i] != '"' && json[i] != '\\') {
+        while (i < json.length
+                && json[i] >= ' '
+                && json[i] != '"'
+                && json[i] != '\\'
+                && json[i] != '?') {
             if (++i - start == SHORT_BYTES) {
                 i = afterPlainWords(json, i);
             }
@@ -37,7 +45,8 @@ final class JsonBytes {
             long controls = word - ONES * ' ';
             long quotes = (word ^ (ONES * '"')) - ONES;
             long backslashes = (word ^ (ONES * '\\')) - ONES;
-            if (((word | controls | quotes | backslashes) & (ONES << 7)) != 0) {
+            long questions = (word ^ (ONES * '?')) - ONES;
+            if (((word | controls | quotes | backslashes | questions) & (ONES << 7)) != 0) {
                 break;
             }
         }
