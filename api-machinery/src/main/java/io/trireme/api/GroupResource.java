@@ -13,4 +13,17 @@ public record GroupResource(String group, String resource) {
     public String toString() {
         return group.isEmpty() ? resource : resource + "." + group;
     }
+
+    // Every request calls these, and the generated ones are slow until C2 has compiled them.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof GroupResource that
+                && resource.equals(that.resource)
+                && group.equals(that.group);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * group.hashCode() + resource.hashCode();
+    }
 }

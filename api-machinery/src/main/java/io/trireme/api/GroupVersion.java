@@ -30,4 +30,17 @@ public record GroupVersion(String group, String version) {
     public String toString() {
         return group.isEmpty() ? version : group + "/" + version;
     }
+
+    // Every request calls these, and the generated ones are slow until C2 has compiled them.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof GroupVersion that
+                && version.equals(that.version)
+                && group.equals(that.group);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * group.hashCode() + version.hashCode();
+    }
 }

@@ -13,4 +13,18 @@ public record GroupVersionKind(String group, String version, String kind) {
     public GroupVersion groupVersion() {
         return new GroupVersion(group, version);
     }
+
+    // Every request calls these, and the generated ones are slow until C2 has compiled them.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof GroupVersionKind that
+                && kind.equals(that.kind)
+                && version.equals(that.version)
+                && group.equals(that.group);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * (31 * group.hashCode() + version.hashCode()) + kind.hashCode();
+    }
 }

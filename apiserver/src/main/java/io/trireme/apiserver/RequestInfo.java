@@ -7,7 +7,6 @@ import io.trireme.api.GroupVersion;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -216,7 +215,7 @@ public record RequestInfo(
         while (end > start && path.charAt(end - 1) == '/') {
             end--;
         }
-        return start == end ? List.of() : Arrays.asList(path.substring(start, end).split("/", -1));
+        return start == end ? List.of() : List.of(path.substring(start, end).split("/", -1));
     }
 
     private static String verbOf(String method) {

@@ -63,7 +63,20 @@ public final class ClientCertificates {
      */
     private record Trust(List<X509Certificate> cas, Map<Presented, Verified> verified) {}
 
-    private record Presented(X509Certificate leaf, List<X509Certificate> intermediates) {}
+    private record Presented(X509Certificate leaf, List<X509Certificate> intermediates) {
+        // Every request calls these, and the generated ones are slow until C2 has compiled them.
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Presented that
+                    && intermediates.equals(that.intermediates)
+                    && leaf.equals(that.leaf);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * leaf.hashCode() + intermediates.hashCode();
+        }
+    }
 
     private record Verified(User user, List<X509Certificate> chain) {}
 
@@ -117,15 +130,17 @@ public final class ClientCertificates {
                         intermediates.subList(
                                 0, Math.min(intermediates.size(), INTERMEDIATES_MAX)));
         Trust current = currentTrust();
-        var found =
-                Optional.ofNullable(current.verified.get(presented))
-                        .filter(known -> isCurrent(known.chain, now));
-        if (found.isEmpty()) {
-            found = verify(presented, current.cas, now);
-            found.ifPresent(result -> current.verified.put(presented, result));
+        Verified known = current.verified.get(presented);
+        if (known == null || !isCurrent(known.chain, now)) {
+            var verified = verify(presented, current.cas, now);
+            if (verified.isEmpty()) {
+                return Optional.empty();
+            }
+            known = verified.get();
+            current.verified.put(presented, known);
         }
-        found.ifPresent(result -> observer.accept(result.user, result.chain));
-        return found.map(Verified::user);
+        observer.accept(known.user, known.chain);
+        return Optional.of(known.user);
     }
 
     private static boolean isCurrent(List<X509Certificate> chain, Instant now) {

@@ -71,10 +71,11 @@ enum Shape {
     }
 
     static Optional<Schema> field(Optional<Schema> schema, String field) {
-        return schema.flatMap(
-                parent ->
-                        Optional.ofNullable(parent.properties().get(field))
-                                .or(parent::additionalProperties));
+        if (schema.isEmpty()) {
+            return schema;
+        }
+        Schema named = schema.get().properties().get(field);
+        return named == null ? schema.get().additionalProperties() : Optional.of(named);
     }
 
     /** The element's place in a set or a keyed list; absent keys have their default. */

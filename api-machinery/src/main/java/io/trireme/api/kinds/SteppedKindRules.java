@@ -24,7 +24,9 @@ final class SteppedKindRules implements KindRules {
     @Override
     public void applyDefaults(ObjectNode object) {
         steps.emptyFields.accept(object);
-        steps.defaults.forEach(step -> step.accept(object));
+        for (var step : steps.defaults) {
+            step.accept(object);
+        }
     }
 
     @Override
@@ -37,7 +39,9 @@ final class SteppedKindRules implements KindRules {
         if (steps.hasGeneration) {
             metadata.put("generation", 1);
         }
-        steps.creations.forEach(step -> step.accept(object));
+        for (var step : steps.creations) {
+            step.accept(object);
+        }
     }
 
     @Override
@@ -93,8 +97,12 @@ final class SteppedKindRules implements KindRules {
         var problems = new Problems();
         ObjectMetaRules.check(object, steps.nameRule, problems);
         checkFinalizerNames(object, problems);
-        steps.checks.forEach(check -> check.accept(object, problems));
-        steps.createChecks.forEach(check -> check.accept(object, problems));
+        for (var check : steps.checks) {
+            check.accept(object, problems);
+        }
+        for (var check : steps.createChecks) {
+            check.accept(object, problems);
+        }
         return problems.list();
     }
 
@@ -120,7 +128,9 @@ final class SteppedKindRules implements KindRules {
     @Override
     public List<String> warnings(ObjectNode object, Optional<ObjectNode> before) {
         var warnings = new ArrayList<String>();
-        steps.advice.forEach(step -> step.add(object, before, new Warnings(warnings)));
+        for (var step : steps.advice) {
+            step.add(object, before, new Warnings(warnings));
+        }
         return warnings;
     }
 

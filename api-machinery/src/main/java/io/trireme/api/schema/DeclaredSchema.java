@@ -227,7 +227,7 @@ final class DeclaredSchema implements Schema {
 
     @Override
     public ListType listType() {
-        return listType.orElseGet(() -> through(Schema::listType, ListType.ATOMIC));
+        return listType.isPresent() ? listType.get() : through(Schema::listType, ListType.ATOMIC);
     }
 
     @Override
@@ -237,7 +237,7 @@ final class DeclaredSchema implements Schema {
 
     @Override
     public boolean atomicMap() {
-        return atomicMap.orElseGet(() -> through(Schema::atomicMap, false));
+        return atomicMap.isPresent() ? atomicMap.get() : through(Schema::atomicMap, false);
     }
 
     @Override

@@ -130,12 +130,13 @@ final class Handshake extends ApplicationProtocolNegotiationHandler {
                         .decoderEnforceMaxRstFramesPerWindow(RESETS_MAX, RESET_WINDOW_SECONDS)
                         .encoderEnforceMaxRstFramesPerWindow(RESETS_MAX, RESET_WINDOW_SECONDS)
                         .build();
+        var messages = new Http2StreamFrameToHttpObjectCodec(true);
         var streams =
                 new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel stream) {
                         stream.pipeline()
-                                .addLast(new Http2StreamFrameToHttpObjectCodec(true))
+                                .addLast(messages)
                                 .addLast(new ExchangeHandler(parts, false, connection));
                     }
                 };

@@ -342,15 +342,12 @@ public final class CacheFeed implements AutoCloseable {
     private void dispatch(List<WatchEvent> events) {
         var byCache = new HashMap<WatchCache, List<WatchCache.Change>>();
         for (var event : events) {
-            StorageKeys.split(event.key())
-                    .ifPresent(
-                            split -> {
-                                var cache = cache(split.prefix());
-                                if (cache != null) {
-                                    byCache.computeIfAbsent(cache, _ -> new ArrayList<>())
-                                            .add(new WatchCache.Change(split.rest(), event));
-                                }
-                            });
+            var split = StorageKeys.split(event.key());
+            var cache = split.isEmpty() ? null : cache(split.get().prefix());
+            if (cache != null) {
+                byCache.computeIfAbsent(cache, _ -> new ArrayList<>())
+                        .add(new WatchCache.Change(split.get().rest(), event));
+            }
         }
         byCache.forEach(this::apply);
     }

@@ -56,7 +56,7 @@ public final class Snapshot {
     Snapshot with(CachedObject object, Optional<CachedObject> before) {
         return new Snapshot(
                 objects.with(object),
-                groups.map(tree -> tree.with(object, before)),
+                groups.isEmpty() ? groups : Optional.of(groups.get().with(object, before)),
                 revision,
                 costBytes + object.costBytes() - before.map(CachedObject::costBytes).orElse(0),
                 heldBodyBytes

@@ -100,11 +100,12 @@ public final class FieldIndex implements ObjectIndexer {
         String name = meta.path("name").asString("");
         var fields = new HashMap<String, String>();
         for (var field : selectable.entrySet()) {
-            fields.put(field.getKey(), value(tree, field.getKey(), field.getValue()));
+            String key = field.getKey();
+            // Without these two, the objects of one template have equal fields.
+            if (!key.equals(CachedObject.NAME) && !key.equals(CachedObject.NAMESPACE)) {
+                fields.put(key, value(tree, key, field.getValue()));
+            }
         }
-        // Without these, the objects of one template have equal fields.
-        fields.remove(CachedObject.NAME);
-        fields.remove(CachedObject.NAMESPACE);
         return new CachedObject(
                 path,
                 StoredJson.of(bytes),

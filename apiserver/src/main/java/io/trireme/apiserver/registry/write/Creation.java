@@ -130,13 +130,13 @@ public final class Creation {
         var errors = new ArrayList<>(resource.rules().validateCreate(object));
         String field = "metadata.name";
         String name = ObjectMeta.name(object);
-        if (errors.stream().noneMatch(error -> error.field().equals(field))) {
-            if (name.isEmpty()) {
-                errors.addFirst(FieldError.required(field, "name or generateName is required"));
-            } else if (name.indexOf('/') >= 0 || name.indexOf('\0') >= 0) {
-                errors.addFirst(
-                        FieldError.invalid(field, GoText.quoted(name), "may not contain '/'"));
-            }
+        boolean unusable = name.isEmpty() || name.indexOf('/') >= 0 || name.indexOf('\0') >= 0;
+        if (unusable && errors.stream().noneMatch(error -> error.field().equals(field))) {
+            errors.addFirst(
+                    name.isEmpty()
+                            ? FieldError.required(field, "name or generateName is required")
+                            : FieldError.invalid(
+                                    field, GoText.quoted(name), "may not contain '/'"));
         }
         return errors;
     }

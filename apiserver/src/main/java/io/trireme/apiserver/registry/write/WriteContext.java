@@ -104,7 +104,7 @@ public record WriteContext(
                 user,
                 options.forAdmission(operation),
                 warnings,
-                !user.equals(SERVER) && !PARTS.contains(subresource));
+                !isServersOwn() && !PARTS.contains(subresource));
     }
 
     private ObjectNode read(ObjectNode changed) {
@@ -155,7 +155,8 @@ public record WriteContext(
 
     /** Whether the server writes of its own accord. */
     boolean isServersOwn() {
-        return user.equals(SERVER);
+        // The name is a cheap test that almost every request fails.
+        return user.name().equals(SERVER.name()) && user.equals(SERVER);
     }
 
     /** Whether this is a Lease in a namespace of the leaders or the nodes. */

@@ -11,6 +11,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -152,7 +153,7 @@ public record WriteOptions(
     }
 
     static boolean checkDryRun(List<String> values, List<FieldError> errors) {
-        if (values.stream().anyMatch(value -> !value.equals("All"))) {
+        if (Collections.frequency(values, "All") < values.size()) {
             String shown =
                     "[" + String.join(",", values.stream().map(GoText::quoted).toList()) + "]";
             errors.add(FieldError.notSupported("dryRun", shown, List.of("All")));
