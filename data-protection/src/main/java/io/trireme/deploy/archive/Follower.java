@@ -242,16 +242,13 @@ final class Follower {
             if (!heartbeats.isHeartbeat(event)) {
                 changes.add(archived(event, now));
             }
+            if (event.key().startsWith(PastKeys.PREFIX)
+                    || event.key().startsWith(StoreKey.PREFIX)) {
+                // These changes follow a new key or ask for the present ones.
+                sealer.readAgain();
+            }
         }
-        if (changes.stream()
-                .map(one -> one.change().key())
-                .anyMatch(
-                        key ->
-                                key.startsWith(PastKeys.PREFIX)
-                                        || key.startsWith(StoreKey.PREFIX))) {
-            // These changes follow a new key or ask for the present ones.
-            sealer.readAgain();
-        }
+
         add(changes, progress.value(), now);
         if (!events.isEmpty() && events.size() < BACKLOG_EVENTS) {
             Thread.sleep(GATHER);

@@ -344,7 +344,9 @@ public final class EntryCodec {
 
     static <T> void writeList(ByteWriter out, List<T> list, BiConsumer<ByteWriter, T> writer) {
         out.writeSize(list.size());
-        list.forEach(item -> writer.accept(out, item));
+        for (T item : list) {
+            writer.accept(out, item);
+        }
     }
 
     static <T> List<T> readList(ByteReader in, Function<ByteReader, T> reader) {

@@ -31,20 +31,19 @@ public record StateSpace(long liveBytes, long historyBytes) {
         return (long) row.sizeBytes() + value.sizeBytes();
     }
 
+    private static long sizeIfPresent(Bytes row, Optional<Bytes> value) {
+        return value.isPresent() ? sizeBytes(row, value.get()) : 0;
+    }
+
     /** The size after the pending changes. */
     StateSpace with(PendingRows rows) {
         long live = liveBytes;
         long history = historyBytes;
         for (Map.Entry<Bytes, Optional<Bytes>> change : rows.changes().entrySet()) {
             Bytes row = change.getKey();
-            long after = change.getValue().map(value -> sizeBytes(row, value)).orElse(0L);
+            long after = sizeIfPresent(row, change.getValue());
             switch (RowKeys.kind(row)) {
-                case LIVE ->
-                        live +=
-                                after
-                                        - rows.findBefore(row)
-                                                .map(value -> sizeBytes(row, value))
-                                                .orElse(0L);
+                case LIVE -> live += after - sizeIfPresent(row, rows.findBefore(row));
                 // Entries only add to it, and each row once.
                 case HISTORY -> history += after;
                 case UNCOUNTED -> {}

@@ -276,7 +276,7 @@ public final class StateTransition {
                     .putInt(value.map(Bytes::sizeBytes).orElse(-1));
             crc.update(lengths, 0, lengths.length);
             crc.update(row.array(), 0, row.sizeBytes());
-            value.ifPresent(bytes -> crc.update(bytes.array(), 0, bytes.sizeBytes()));
+            crc.update(value.orElse(Bytes.EMPTY).array());
         }
         return before * 0x9E3779B97F4A7C15L + crc.getValue();
     }

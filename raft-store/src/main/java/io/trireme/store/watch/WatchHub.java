@@ -13,6 +13,7 @@ import io.trireme.store.core.StateHead;
 import io.trireme.store.core.StateTransition;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -181,9 +182,11 @@ public final class WatchHub implements AutoCloseable {
             if (!next.isAfter(before) || next.isAfter(ring.last())) {
                 return;
             }
-            if (events.stream().anyMatch(event -> range.contains(event.key()))) {
-                wake();
-                return;
+            for (WatchEvent event : events) {
+                if (range.contains(event.key())) {
+                    wake();
+                    return;
+                }
             }
             next = ring.last().next();
             if (reports()) {
@@ -293,8 +296,12 @@ public final class WatchHub implements AutoCloseable {
 
         private Signal deliver(List<WatchEvent> recent, Revision progress) {
             next = progress.next();
-            List<WatchEvent> matching =
-                    recent.stream().filter(event -> range.contains(event.key())).toList();
+            var matching = new ArrayList<WatchEvent>();
+            for (WatchEvent event : recent) {
+                if (range.contains(event.key())) {
+                    matching.add(event);
+                }
+            }
             return new Events(matching, progress);
         }
 

@@ -25,7 +25,16 @@ public final class Deadlines {
     private static final Thread THREAD =
             Thread.ofPlatform().daemon().name("store-deadlines").start(Deadlines::run);
 
-    private record Limit(CompletableFuture<?> future, long endNanos) {}
+    /** Not a record, whose hash code is slow in cold code: each write sets a limit. */
+    private static final class Limit {
+        final CompletableFuture<?> future;
+        final long endNanos;
+
+        Limit(CompletableFuture<?> future, long endNanos) {
+            this.future = future;
+            this.endNanos = endNanos;
+        }
+    }
 
     private Deadlines() {}
 
@@ -67,10 +76,10 @@ public final class Deadlines {
         long now = System.nanoTime();
         boolean near = false;
         for (Limit limit : PENDING) {
-            long left = limit.endNanos() - now;
+            long left = limit.endNanos - now;
             near |= left < NEAR_NANOS;
             if (left <= 0) {
-                limit.future().completeExceptionally(new TimeoutException());
+                limit.future.completeExceptionally(new TimeoutException());
             }
         }
         return near;
