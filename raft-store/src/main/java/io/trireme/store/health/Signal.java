@@ -35,7 +35,7 @@ public enum Signal {
     /** The time for which the leader has had synced entries and has committed none. */
     COMMIT_STALL(Kind.APPLY, Type.STALL, 5_000, "as the leader it has committed nothing for %s"),
 
-    /** The time for which a new virtual thread has waited to run, as when disk reads block. */
+    /** The time for which no waiting virtual thread has run, as when disk reads block. */
     THREAD_STALL(Kind.CPU, Type.STALL, 10_000, "no request thread has started for %s");
 
     enum Type {

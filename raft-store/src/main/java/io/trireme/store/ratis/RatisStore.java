@@ -54,6 +54,7 @@ import io.trireme.store.ratis.files.DiskFullException;
 import io.trireme.store.ratis.files.LastRepair;
 import io.trireme.store.ratis.files.StoreMissingException;
 import io.trireme.store.ratis.history.HistoryGuard;
+import io.trireme.store.ratis.leader.ByThreadKind;
 import io.trireme.store.ratis.leader.EntryDelivery;
 import io.trireme.store.ratis.leader.LeaderHistory;
 import io.trireme.store.ratis.leader.Proposer;
@@ -103,8 +104,8 @@ public final class RatisStore implements Store {
     private final RisingNumber applied = new RisingNumber();
     private final RisingNumber deleted = new RisingNumber();
     private final RaftMember member;
-    private final Proposer proposer;
-    private final ReadIndex readIndex;
+    private final ByThreadKind<Proposer> proposer;
+    private final ByThreadKind<ReadIndex> readIndex;
     private final Leases leases;
     private final Auth auth;
     private final Backups backups;
@@ -229,15 +230,19 @@ public final class RatisStore implements Store {
                                         followers,
                                         leaderChanged,
                                         this::onFault));
+        var delivery = new EntryDelivery(member.channel(), this::ownReply, config.timeouts());
         this.proposer =
-                new Proposer(
-                        config.limits(),
-                        config.timeouts(),
-                        new EntryDelivery(member.channel(), this::ownReply, config.timeouts()),
-                        metrics);
+                new ByThreadKind<>(
+                        () -> new Proposer(config.limits(), config.timeouts(), delivery, metrics));
+        metrics.registry().gauge("store.proposals.waiting", () -> this::proposalsWaiting);
         this.readIndex =
-                new ReadIndex(member.standings(), member.channel().signal(), config.timeouts());
-        comparison.proposeWith(proposer::propose);
+                new ByThreadKind<>(
+                        () ->
+                                new ReadIndex(
+                                        member.standings(),
+                                        member.channel().signal(),
+                                        config.timeouts()));
+        comparison.proposeWith(this::submit);
         comparison.judgeBy(member::voters);
         this.backups =
                 new Backups(config, folder, disk, rows, InstantSource.system(), serving::require);
@@ -250,15 +255,15 @@ public final class RatisStore implements Store {
         this.loneLeader = CheckQuorum.watch(config, leadership, this::onFault);
         this.expiry =
                 LeaseExpiry.start(
-                        config.self(), clock, leadership::leads, proposer::propose, this::onFault);
+                        config.self(), clock, leadership::leads, this::submit, this::onFault);
         this.space =
                 SpaceWatch.start(
-                        config, rows, applied, leadership::leads, proposer::propose, this::onFault);
+                        config, rows, applied, leadership::leads, this::submit, this::onFault);
         this.logRetention = LogRetention.start(config, member, this::onFault);
-        this.upgrade = new VersionUpgrade(member, folder::clusterVersion, proposer::propose);
+        this.upgrade = new VersionUpgrade(member, folder::clusterVersion, this::submit);
         this.versionWatch = upgrade.watch(config.self(), this::onFault);
         this.participation =
-                MemberBootstrap.start(config, cluster, member, proposer::propose, this::onFault);
+                MemberBootstrap.start(config, cluster, member, this::submit, this::onFault);
         member.monitorHealth(this::onFault);
         this.historyWatch = new HistoryWatch(start, member, own, histories, this::onFault);
         this.commits = registry.timer("store.commit");
@@ -302,7 +307,7 @@ public final class RatisStore implements Store {
     private void awaitLinearizable() {
         serving.require();
         try (var _ = reads.time()) {
-            long index = readIndex.find();
+            long index = readIndex.current().find();
             if (!applied.await(index, config.timeouts().request().toNanos())) {
                 throw new StoreException.Unavailable(
                         "this member lags behind: entry " + index + " is not applied yet");
@@ -335,7 +340,8 @@ public final class RatisStore implements Store {
     private CommandOutcome proposeOverQuota(Command command) {
         SpaceQuota.Holding holding = readLinearizable(SpaceQuota.Holding::read);
         try (var _ = commits.time()) {
-            return SpaceWatch.proposeOverQuota(config.upkeep().quota(), holding, command, proposer);
+            return SpaceWatch.proposeOverQuota(
+                    config.upkeep().quota(), holding, command, proposer.current());
         }
     }
 
@@ -384,8 +390,16 @@ public final class RatisStore implements Store {
     private CommandOutcome propose(Command command) {
         serving.require();
         try (var _ = commits.time()) {
-            return proposer.propose(command).requireAnswer();
+            return submit(command).requireAnswer();
         }
+    }
+
+    private CommandOutcome submit(Command command) {
+        return proposer.current().propose(command);
+    }
+
+    private int proposalsWaiting() {
+        return proposer.both().stream().mapToInt(Proposer::waitingCount).sum();
     }
 
     @Override
@@ -565,7 +579,7 @@ public final class RatisStore implements Store {
             watches.close();
             // A peer can cause a fault while the constructor still runs.
             if (proposer != null) {
-                proposer.close();
+                proposer.both().forEach(Proposer::close);
             }
         }
     }
@@ -585,7 +599,7 @@ public final class RatisStore implements Store {
         logRetention.close();
         versionWatch.close();
         loneLeader.close();
-        proposer.close();
+        proposer.both().forEach(Proposer::close);
         watches.close();
         member.close();
         rows.close();

@@ -9,13 +9,32 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** The exchanges that run now, each on its virtual thread; any thread may use this. */
+/** The exchanges that run now, each on its own thread; any thread may use this. */
 final class Exchanges {
+    private static final int PROBE_THREADS_MAX = 4;
+
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("request-", 0).factory());
+
+    /**
+     * Platform threads for {@code /readyz}. If it waited for a carrier, clients would leave a busy
+     * server and overload the next. A probe that finds no free thread runs like any request.
+     */
+    private final ExecutorService probeThreads =
+            new ThreadPoolExecutor(
+                    0,
+                    PROBE_THREADS_MAX,
+                    30,
+                    TimeUnit.SECONDS,
+                    new SynchronousQueue<>(),
+                    Thread.ofPlatform().daemon().name("readyz-", 0).factory(),
+                    (probe, _) -> threads.execute(probe));
+
     private final Map<ReplyChannel, ApiRequest> running = new ConcurrentHashMap<>();
     private volatile boolean draining;
 
@@ -23,7 +42,7 @@ final class Exchanges {
     boolean start(ApiRequest request, ReplyChannel reply, Runnable exchange) {
         running.put(reply, request);
         try {
-            threads.execute(exchange);
+            (request.path().equals("/readyz") ? probeThreads : threads).execute(exchange);
         } catch (RejectedExecutionException _) {
             running.remove(reply);
             return false;
@@ -80,7 +99,10 @@ final class Exchanges {
 
     /** Interrupts what still runs. */
     void stop(Duration limit) throws InterruptedException {
+        long deadline = System.nanoTime() + limit.toNanos();
         threads.shutdownNow();
+        probeThreads.shutdownNow();
         threads.awaitTermination(limit.toMillis(), TimeUnit.MILLISECONDS);
+        probeThreads.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
 }

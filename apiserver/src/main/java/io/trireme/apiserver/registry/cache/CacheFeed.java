@@ -7,6 +7,7 @@ import io.trireme.store.Store;
 import io.trireme.store.StoreException;
 import io.trireme.store.Watch;
 import io.trireme.store.WatchEvent;
+import io.trireme.store.watch.ChangeSignal;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,8 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -74,16 +73,16 @@ public final class CacheFeed implements AutoCloseable {
     private Revision floor = Revision.ZERO;
 
     private final CompletableFuture<Throwable> fault = new CompletableFuture<>();
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition moved = lock.newCondition();
 
-    // Guarded by lock.
-    private Revision progress = Revision.ZERO;
-    private boolean loaded;
-    private boolean closed;
-    private boolean stopped;
-    private Optional<String> trouble = Optional.of("the watch caches are loading");
-    private Watch watch;
+    private final ChangeSignal moved = new ChangeSignal();
+
+    // Only the feed's thread writes these, except for closed.
+    private volatile Revision progress = Revision.ZERO;
+    private volatile boolean loaded;
+    private volatile boolean closed;
+    private volatile boolean stopped;
+    private volatile Optional<String> trouble = Optional.of("the watch caches are loading");
+    private volatile Watch watch;
 
     public CacheFeed(Store store, Collection<WatchCache> caches, CacheMemory memory) {
         this.store = store;
@@ -129,32 +128,17 @@ public final class CacheFeed implements AutoCloseable {
 
     /** Every cache holds all changes up to this revision. */
     public Revision progress() {
-        lock.lock();
-        try {
-            return progress;
-        } finally {
-            lock.unlock();
-        }
+        return progress;
     }
 
     /** Whether the caches have held the store's state once; it may be old since. */
     public boolean loaded() {
-        lock.lock();
-        try {
-            return loaded;
-        } finally {
-            lock.unlock();
-        }
+        return loaded;
     }
 
     /** Why reads from the caches would be wrong or old, if so. */
     public Optional<String> reasonNotReady() {
-        lock.lock();
-        try {
-            return trouble;
-        } finally {
-            lock.unlock();
-        }
+        return trouble;
     }
 
     /**
@@ -171,24 +155,18 @@ public final class CacheFeed implements AutoCloseable {
      * @return false if that took longer than the limit, or the feed stopped
      */
     public boolean await(Revision revision, Duration limit) throws InterruptedException {
-        lock.lockInterruptibly();
-        try {
-            long nanos = limit.toNanos();
-            while (!loaded || revision.isAfter(progress)) {
-                if (nanos <= 0 || closed || stopped) {
-                    return false;
-                }
-                nanos = moved.awaitNanos(nanos);
-            }
-            return true;
-        } finally {
-            lock.unlock();
-        }
+        return holds(revision)
+                || (moved.await(() -> holds(revision) || closed || stopped, limit.toNanos())
+                        && holds(revision));
+    }
+
+    private boolean holds(Revision revision) {
+        return loaded && !revision.isAfter(progress);
     }
 
     private void run() {
         try {
-            while (!isClosed()) {
+            while (!closed) {
                 try {
                     loadAndFollow();
                 } catch (StoreException e) {
@@ -197,19 +175,14 @@ public final class CacheFeed implements AutoCloseable {
                 }
             }
         } catch (Throwable e) {
-            if (!isClosed()) {
+            if (!closed) {
                 stop(e);
             }
         }
     }
 
     private void stop(Throwable cause) {
-        lock.lock();
-        try {
-            stopped = true;
-        } finally {
-            lock.unlock();
-        }
+        stopped = true;
         report("the watch cache stopped: " + cause);
         log.atError().setCause(cause).log("watch cache feed stopped after an unexpected error");
         // Last, since whoever is told may end the process.
@@ -308,7 +281,7 @@ public final class CacheFeed implements AutoCloseable {
                     return;
                 }
                 case Watch.Closed() -> {
-                    if (!isClosed()) {
+                    if (!closed) {
                         report("the store closed the watch");
                         pause();
                     }
@@ -369,77 +342,39 @@ public final class CacheFeed implements AutoCloseable {
     }
 
     private void advance(Revision upTo, Revision startedAt) {
-        lock.lock();
-        try {
-            if (upTo.isAfter(progress)) {
-                progress = upTo;
-            }
-            if (!startedAt.isAfter(progress) && trouble.isPresent()) {
-                log.atInfo().addKeyValue("revision", progress).log("watch caches loaded");
-                loaded = true;
-                trouble = Optional.empty();
-            }
-            moved.signalAll();
-        } finally {
-            lock.unlock();
+        if (upTo.isAfter(progress)) {
+            progress = upTo;
         }
+        if (!startedAt.isAfter(progress) && trouble.isPresent()) {
+            log.atInfo().addKeyValue("revision", progress).log("watch caches loaded");
+            loaded = true;
+            trouble = Optional.empty();
+        }
+        moved.signalAll();
     }
 
     private void report(String reason) {
-        if (!reasonNotReady().equals(Optional.of(reason)) && !isClosed()) {
+        if (!reasonNotReady().equals(Optional.of(reason)) && !closed) {
             log.atWarn().addKeyValue("reason", reason).log("watch cache is not ready");
         }
-        lock.lock();
-        try {
-            trouble = Optional.of(reason);
-            moved.signalAll();
-        } finally {
-            lock.unlock();
-        }
+        trouble = Optional.of(reason);
+        moved.signalAll();
     }
 
     private boolean takeWatch(Watch opened) {
-        lock.lock();
-        try {
-            watch = opened;
-            return !closed;
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private boolean isClosed() {
-        lock.lock();
-        try {
-            return closed;
-        } finally {
-            lock.unlock();
-        }
+        watch = opened;
+        return !closed;
     }
 
     private void pause() throws InterruptedException {
-        lock.lockInterruptibly();
-        try {
-            long nanos = RETRY_PAUSE.toNanos();
-            while (!closed && nanos > 0) {
-                nanos = moved.awaitNanos(nanos);
-            }
-        } finally {
-            lock.unlock();
-        }
+        var _ = moved.await(() -> closed, RETRY_PAUSE.toNanos());
     }
 
     @Override
     public void close() {
-        Watch open;
-        lock.lock();
-        try {
-            closed = true;
-            open = watch;
-            moved.signalAll();
-        } finally {
-            lock.unlock();
-        }
+        closed = true;
+        Watch open = watch;
+        moved.signalAll();
         if (open != null) {
             open.close();
         }

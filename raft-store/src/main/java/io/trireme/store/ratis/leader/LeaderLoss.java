@@ -76,7 +76,8 @@ public final class LeaderLoss {
 
     private void replace(RaftPeerId leader, LeaderHistory.Cause cause) {
         if (own != null && looking.compareAndSet(false, true)) {
-            Thread.ofVirtual()
+            Thread.ofPlatform()
+                    .daemon()
                     .name("store-" + self + "-leader-loss")
                     .start(() -> look(leader, cause));
         }

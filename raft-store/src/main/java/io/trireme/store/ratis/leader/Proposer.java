@@ -31,7 +31,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * wait; when one is answered, all that wait, up to an entry's bounds, go together as the next.
  *
  * <p>A call that goes alone delivers its entry itself, which spares two changes of threads; what
- * waited is delivered by a virtual thread, each entry until it is answered or out of time.
+ * waited is delivered by another thread, each entry until it is answered or out of time.
  */
 public final class Proposer implements AutoCloseable {
     /** How long after a call's time its entry may take to say what became of it. */
@@ -61,7 +61,6 @@ public final class Proposer implements AutoCloseable {
         this.delivery = delivery;
         this.metrics = metrics;
         this.entrySizes = metrics.registry().histogram("store.entry.commands");
-        metrics.registry().gauge("store.proposals.waiting", () -> this::waitingCount);
     }
 
     /** A call that waits for its answer. */
@@ -103,7 +102,7 @@ public final class Proposer implements AutoCloseable {
         }
     }
 
-    int waitingCount() {
+    public int waitingCount() {
         lock.lock();
         try {
             return waiting.size();
@@ -186,7 +185,7 @@ public final class Proposer implements AutoCloseable {
     }
 
     private void deliverApart(Batch first) {
-        Thread.ofVirtual()
+        ByThreadKind.newThread()
                 .name("store-proposal-" + first.entry().sequence())
                 .start(
                         () -> {

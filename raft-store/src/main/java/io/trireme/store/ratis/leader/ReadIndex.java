@@ -27,7 +27,7 @@ import java.util.concurrent.locks.ReentrantLock;
  *
  * <p>One question is under way at a time. Reads that begin meanwhile share the next, since answers
  * count only for reads that began before them. A call that finds none under way asks by itself; for
- * those that wait a virtual thread does.
+ * those that wait another thread does.
  */
 public final class ReadIndex {
     /** Whoever has not answered for so long is asked again; late answers still count. */
@@ -130,7 +130,7 @@ public final class ReadIndex {
     }
 
     private void askApart(Question first) {
-        Thread.ofVirtual()
+        ByThreadKind.newThread()
                 .name("store-read-index")
                 .start(
                         () -> {

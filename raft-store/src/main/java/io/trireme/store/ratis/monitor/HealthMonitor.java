@@ -48,14 +48,13 @@ public final class HealthMonitor implements AutoCloseable {
     private final PeerProbes probes;
     private final DifferingPeers differing;
     private final HealthFeed feed;
+    private final CarrierCanary canary = CarrierCanary.ofThisProcess();
     private final CountDownLatch closed = new CountDownLatch(1);
 
     /** Guarded by itself. */
     private final HealthModel model;
 
     private volatile HealthModel.Result result;
-    private volatile boolean canaryWaits;
-    private long canaryNanos;
 
     public HealthMonitor(
             StoreConfig config,
@@ -131,7 +130,7 @@ public final class HealthMonitor implements AutoCloseable {
 
     private void step(RaftServer.Division division, long elapsedMillis) {
         RaftConfiguration members = division.getRaftConf();
-        Observation seen = observe(division, members);
+        Observation seen = observe(division, members, elapsedMillis);
         Health before = health();
         synchronized (model) {
             result = model.step(seen, elapsedMillis).withDiffering(differing.symptoms());
@@ -154,7 +153,8 @@ public final class HealthMonitor implements AutoCloseable {
         }
     }
 
-    private Observation observe(RaftServer.Division division, RaftConfiguration members) {
+    private Observation observe(
+            RaftServer.Division division, RaftConfiguration members, long elapsedMillis) {
         Optional<String> leader =
                 Optional.ofNullable(division.getInfo().getLeaderId()).map(RaftPeerId::toString);
         boolean inContact =
@@ -164,7 +164,7 @@ public final class HealthMonitor implements AutoCloseable {
         TermIndex applied = division.getStateMachine().getLastAppliedTermIndex();
         Map<Signal, Long> delays = new EnumMap<>(Signal.class);
         delays.put(Signal.DISK_STALL, log.stallMillis());
-        delays.put(Signal.THREAD_STALL, threadStallMillis());
+        delays.put(Signal.THREAD_STALL, canary.step(elapsedMillis));
         log.findSyncMillis().ifPresent(millis -> delays.put(Signal.DISK_LATENCY, millis));
         return new Observation(
                 ids(GroupStatus.peers(members)),
@@ -179,16 +179,6 @@ public final class HealthMonitor implements AutoCloseable {
 
     private static Set<String> ids(Collection<RaftPeer> peers) {
         return peers.stream().map(peer -> peer.getId().toString()).collect(toSet());
-    }
-
-    private long threadStallMillis() {
-        if (canaryWaits) {
-            return NANOSECONDS.toMillis(System.nanoTime() - canaryNanos);
-        }
-        canaryWaits = true;
-        canaryNanos = System.nanoTime();
-        Thread.ofVirtual().name("store-health-canary").start(() -> canaryWaits = false);
-        return 0;
     }
 
     private static void logChanges(Health before, Health after) {
