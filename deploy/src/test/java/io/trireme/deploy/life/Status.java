@@ -43,7 +43,9 @@ public record Status(World world, ServerProcess asked) {
                         reports.put(member.id(), report);
                     });
         }
-        var all = new ServerReports(asked.clock().instant(), reports, reports.keySet());
+        var all =
+                new ServerReports(
+                        asked.clock().instant(), reports, reports.keySet(), reports.size());
         asked.sources().forEach(source -> problems.addAll(source.problems(all)));
         return problems;
     }

@@ -97,9 +97,25 @@ public record SettingsView(
 
     private List<String> variants(String key) {
         return reporting().stream()
-                .map(server -> value(server, key).canonical())
+                .map(server -> canonical(key, value(server, key)))
                 .distinct()
                 .toList();
+    }
+
+    /**
+     * A configured value has no canonical form on a release whose default it is, as for 8192
+     * connections on 0.3.0. It then takes that of a server with the same text.
+     */
+    private String canonical(String key, SettingValue value) {
+        if (!value.canonical().isEmpty() || value.source().equals(SettingValue.DEFAULT)) {
+            return value.canonical();
+        }
+        return reporting().stream()
+                .map(server -> value(server, key))
+                .filter(other -> other.text().equals(value.text()) && !other.canonical().isEmpty())
+                .map(SettingValue::canonical)
+                .findFirst()
+                .orElse("");
     }
 
     private List<String> reporting() {
@@ -142,7 +158,7 @@ public record SettingsView(
                                         value.text(),
                                         value.source(),
                                         value.hidden(),
-                                        variants.indexOf(value.canonical()) + 1,
+                                        variants.indexOf(canonical(key, value)) + 1,
                                         names)));
         return rows;
     }

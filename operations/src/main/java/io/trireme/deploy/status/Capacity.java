@@ -71,7 +71,7 @@ public record Capacity(Supplier<Report> own) implements StatusSource {
     /** Each server's use if only a quorum were left to share all clients. */
     private static List<Use> onQuorum(ServerReports servers, String field) {
         List<Use> uses = read(servers, field);
-        long share = uses.stream().mapToLong(Use::used).sum() / (servers.byServer().size() / 2 + 1);
+        long share = uses.stream().mapToLong(Use::used).sum() / (servers.voters() / 2 + 1);
         return uses.stream().map(use -> new Use(Math.max(use.used(), share), use.limit())).toList();
     }
 

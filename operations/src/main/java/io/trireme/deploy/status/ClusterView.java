@@ -139,7 +139,10 @@ record ClusterView(
                     .ifPresent(one -> reports.put(server.name(), ReportExchange.toTree(one)));
         }
         return new ServerReports(
-                time, reports, reachable().map(ServerView::name).collect(Collectors.toSet()));
+                time,
+                reports,
+                reachable().map(ServerView::name).collect(Collectors.toSet()),
+                (int) servers.stream().filter(ServerView::votes).count());
     }
 
     /** Why the health model finds a member unhealthy. */

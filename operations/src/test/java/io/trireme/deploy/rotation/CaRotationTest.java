@@ -39,6 +39,6 @@ final class CaRotationTest {
                                                 Map.of("certificates", Map.of("trust", digest)))));
         reports.put("older", ServerReports.JSON.createObjectNode());
         return CaRotation.findDifference(
-                new ServerReports(Instant.EPOCH, reports, Set.of(reachable)));
+                new ServerReports(Instant.EPOCH, reports, Set.of(reachable), reports.size()));
     }
 }

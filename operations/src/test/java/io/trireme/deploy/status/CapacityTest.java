@@ -24,6 +24,7 @@ final class CapacityTest {
                     "files-nearly-full");
 
     private final SortedMap<String, JsonNode> reports = new TreeMap<>();
+    private int learners;
     private Capacity.Use use = new Capacity.Use(0, 0);
     private final Capacity capacity =
             new Capacity(() -> new Capacity.Report(use, use, use, use, use, use));
@@ -37,7 +38,12 @@ final class CapacityTest {
 
     private List<String> ids(String... reachable) {
         return capacity
-                .problems(new ServerReports(Instant.EPOCH, reports, Set.of(reachable)))
+                .problems(
+                        new ServerReports(
+                                Instant.EPOCH,
+                                reports,
+                                Set.of(reachable),
+                                reports.size() - learners))
                 .stream()
                 .map(Problem::id)
                 .toList();
@@ -67,5 +73,14 @@ final class CapacityTest {
         report(5, 0, "b");
 
         assertEquals(List.of(), ids("a", "b"));
+    }
+
+    @Test
+    void learnerDoesNotEnlargeTheQuorum() {
+        report(600, 1000, "a", "b", "c");
+        report(0, 1000, "d");
+        learners = 1;
+
+        assertEquals(OF_CLIENTS, ids("a", "b", "c", "d"));
     }
 }

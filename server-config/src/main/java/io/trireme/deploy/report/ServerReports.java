@@ -13,9 +13,10 @@ import java.util.TreeMap;
  * The last report of each server that has sent one, this server included.
  *
  * @param reachable the servers whose reports are current
+ * @param voters the number of voting members, with or without a report
  */
 public record ServerReports(
-        Instant now, SortedMap<String, JsonNode> byServer, Set<String> reachable) {
+        Instant now, SortedMap<String, JsonNode> byServer, Set<String> reachable, int voters) {
     /** Other builds send more or fewer fields. */
     public static final JsonMapper JSON =
             JsonMapper.builder()
