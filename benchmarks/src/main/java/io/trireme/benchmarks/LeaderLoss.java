@@ -40,27 +40,57 @@ public final class LeaderLoss {
     /** Needs nodes, and may be called once for a cluster. */
     public static List<Measurement> measure(RunningCluster cluster, int rounds, PrintStream out)
             throws IOException, InterruptedException {
+        var loss = prepare(cluster, out);
+        for (int round = 1; round <= rounds; round++) {
+            loss.killRaftLeader(round);
+            cluster.restart();
+            loss.killControllersLeader(round);
+            cluster.restart();
+        }
+        return loss.measurements();
+    }
+
+    /**
+     * One round without needless restarts, which are slow in a large cluster. It leaves a server
+     * down.
+     */
+    public static List<Measurement> measureLast(RunningCluster cluster, PrintStream out)
+            throws IOException, InterruptedException {
+        var loss = prepare(cluster, out);
+        loss.killControllersLeader(1);
+        if (loss.writes.isEmpty()) {
+            cluster.restart();
+            loss.killRaftLeader(1);
+        }
+        return loss.measurements();
+    }
+
+    private static LeaderLoss prepare(RunningCluster cluster, PrintStream out)
+            throws IOException, InterruptedException {
         cluster.kubectl()
                 .runWithInput(Manifests.namespace(NAMESPACE), "apply", "-f", "-")
                 .requireSuccess();
-        var loss = new LeaderLoss(cluster, out);
-        for (int round = 1; round <= rounds; round++) {
-            var state = loss.whole();
-            loss.kill("raft-" + round, state, state.raftLeader().orElseThrow());
-            state = loss.whole();
-            loss.kill("controllers-" + round, state, state.holder(CONTROLLERS).orElseThrow());
-        }
+        return new LeaderLoss(cluster, out);
+    }
+
+    private void killRaftLeader(int round) throws IOException, InterruptedException {
+        var state = whole();
+        kill("raft-" + round, state, state.raftLeader().orElseThrow());
+    }
+
+    private void killControllersLeader(int round) throws IOException, InterruptedException {
+        var state = whole();
+        kill("controllers-" + round, state, state.holder(CONTROLLERS).orElseThrow());
+    }
+
+    private List<Measurement> measurements() {
         var measured = new ArrayList<Measurement>();
-        measured.add(of("writes out after `kill -9` of the Raft leader", 3, loss.writes));
+        measured.add(of("writes out after `kill -9` of the Raft leader", 3, writes));
         measured.add(
-                of(
-                        "first pod created by controllers after `kill -9` of theirs",
-                        8,
-                        loss.controllers));
-        measured.add(of("that pod Running", 8, loss.running));
-        if (!loss.scheduler.isEmpty()) {
-            measured.add(
-                    of("pod bound after `kill -9` of the scheduler's leader", 8, loss.scheduler));
+                of("first pod created by controllers after `kill -9` of theirs", 8, controllers));
+        measured.add(of("that pod Running", 8, running));
+        if (!scheduler.isEmpty()) {
+            measured.add(of("pod bound after `kill -9` of the scheduler's leader", 8, scheduler));
         }
         return measured;
     }
@@ -73,7 +103,7 @@ public final class LeaderLoss {
         return cluster.awaitStatus(ClusterState::whole, LIMIT);
     }
 
-    /** Kills a server, notes what it led and how long that was missed, and starts it again. */
+    /** Kills a server, and notes what it led and how long that was missed. */
     private void kill(String name, ClusterState before, String server)
             throws IOException, InterruptedException {
         try (var workload = Workload.start(cluster.endpoints(), NAMESPACE, name)) {
@@ -112,7 +142,6 @@ public final class LeaderLoss {
                         Machine.load());
             }
         }
-        cluster.restart();
     }
 
     private static double seconds(Duration duration) {

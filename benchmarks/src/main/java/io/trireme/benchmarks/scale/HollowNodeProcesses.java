@@ -1,5 +1,7 @@
 package io.trireme.benchmarks.scale;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.trireme.benchmarks.controlplane.TriremeControlPlane;
 import io.trireme.chaos.cluster.RunningCommand;
 import io.trireme.chaos.cluster.TriremeScript;
@@ -7,6 +9,7 @@ import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.node.hollow.HollowNodeConfig;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,6 +25,7 @@ import java.util.stream.IntStream;
 final class HollowNodeProcesses implements AutoCloseable {
     private static final int NODES_PER_PROCESS_MAX = 2_000;
     private static final int INDEXES = HollowNodeConfig.INDEX_MAX + 1;
+    private static final Duration WATCHES_LIMIT = Duration.ofMinutes(5);
     private static final Duration EXIT_LIMIT = Duration.ofSeconds(30);
 
     /**
@@ -31,7 +35,7 @@ final class HollowNodeProcesses implements AutoCloseable {
     private static final String JAVA_OPTIONS =
             "-XX:TieredStopAtLevel=4 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining"
                     + " -XX:FreqInlineSize=50 -XX:MaxInlineLevel=4 -XX:InlineSmallCode=500"
-                    + " -Xms1g -XX:+UseTransparentHugePages"
+                    + " -XX:+UseTransparentHugePages"
                     + " -Djdk.internal.httpclient.selectorTimeout=60000";
 
     private final TriremeControlPlane controlPlane;
@@ -91,7 +95,8 @@ final class HollowNodeProcesses implements AutoCloseable {
             command.add("--agent-watches");
         }
         IntStream.range(from, to).mapToObj(HollowNodeProcesses::name).forEach(command::add);
-        Path log = controlPlane.cluster().folder().resolve("logs").resolve(name(from) + ".log");
+        // A heap grows by full collections, which stop all nodes of the process.
+        int heapMiB = Math.max(1024, 3072 * (to - from) / NODES_PER_PROCESS_MAX);
         var environment =
                 Map.of(
                         "TRIREME_NO_BUILD",
@@ -99,9 +104,11 @@ final class HollowNodeProcesses implements AutoCloseable {
                         "TRIREME_HEAP_MAX",
                         "3g",
                         "TRIREME_JAVA_OPTIONS",
-                        JAVA_OPTIONS,
+                        JAVA_OPTIONS + " -Xms" + heapMiB + "m",
+                        "TRIREME_LOG_LEVEL",
+                        "INFO",
                         "TRIREME_LOG_FILE",
-                        log.toString());
+                        log(from).toString());
         processes.put(from, RunningCommand.start(command, environment, ""));
     }
 
@@ -119,6 +126,27 @@ final class HollowNodeProcesses implements AutoCloseable {
                                         result.exit(),
                                         result.out(),
                                         result.err()));
+            }
+        }
+    }
+
+    private Path log(int from) {
+        return controlPlane.cluster().folder().resolve("logs").resolve(name(from) + ".log");
+    }
+
+    /** Waits until the registered nodes from this number on have opened their watches. */
+    void awaitWatches(int from) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + WATCHES_LIMIT.toNanos();
+        for (int first : processes.tailMap(from).keySet()) {
+            while (!Files.readString(log(first), ISO_8859_1).contains("hollow nodes started")) {
+                requireAlive();
+                if (System.nanoTime() - deadline > 0) {
+                    throw new IllegalStateException(
+                            "the nodes' watches are not open after "
+                                    + WATCHES_LIMIT.toSeconds()
+                                    + " s");
+                }
+                Thread.sleep(Duration.ofSeconds(1));
             }
         }
     }

@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.api.model.apps.DeploymentStatus;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.trireme.benchmarks.load.Parallel;
 import io.trireme.client.ApiClientException;
+import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.DeleteOptions;
 import io.trireme.client.ListOptions;
 import io.trireme.client.ResourceClient;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /**
  * The nodes and pods of the cluster. Each step's pods belong to Deployments in its own namespace.
@@ -34,17 +36,20 @@ final class Population {
     private static final int ROLLOUTS_MAX = 4;
 
     private static final int PAGE = 500;
+    private static final int REPORT_EVERY = 500;
     private static final Duration POLL = Duration.ofMillis(500);
     private static final Duration STALL_LIMIT = Duration.ofMinutes(2);
 
     private final ApiClients clients;
     private final HollowNodeProcesses nodes;
+    private final Consumer<String> progress;
 
     private interface Count {
         int read() throws InterruptedException;
     }
 
-    Population(ApiClients clients, HollowNodeProcesses nodes) {
+    Population(ApiClients clients, HollowNodeProcesses nodes, Consumer<String> progress) {
+        this.progress = progress;
         this.clients = clients;
         this.nodes = nodes;
     }
@@ -53,7 +58,7 @@ final class Population {
         return "step-" + step.nodes();
     }
 
-    /** Starts the step's nodes and waits until each has its Lease. */
+    /** Starts the step's nodes and waits until each has its Lease and its watches. */
     void addNodes(Step before, Step step) throws IOException, InterruptedException {
         nodes.start(before.nodes(), step.nodes());
         var leases = clients.resource(0, Lease.class);
@@ -67,10 +72,11 @@ final class Population {
                                             "kube-node-lease",
                                             HollowNodeProcesses.name(registered.get()))
                                     .isPresent()) {
-                        registered.incrementAndGet();
+                        report(registered.incrementAndGet(), step.nodes(), "nodes have registered");
                     }
                     return registered.get();
                 });
+        nodes.awaitWatches(before.nodes());
     }
 
     /** Creates the step's Deployments and waits until all their pods are ready. */
@@ -85,6 +91,7 @@ final class Population {
                                 .withName(namespace)
                                 .endMetadata()
                                 .build());
+        var ready = new AtomicInteger();
         Parallel.run(
                 ROLLOUTS_MAX,
                 Math.ceilDiv(pods, REPLICAS),
@@ -97,6 +104,7 @@ final class Population {
                             "pods of " + name,
                             replicas,
                             () -> readyPods(deployments.require(namespace, name)));
+                    report(ready.addAndGet(replicas), pods, "new pods are ready");
                 });
     }
 
@@ -118,10 +126,26 @@ final class Population {
         return status == null || status.getReadyReplicas() == null ? 0 : status.getReadyReplicas();
     }
 
+    private void report(int count, int wanted, String what) {
+        if (count % REPORT_EVERY == 0 || count == wanted) {
+            progress.accept("%d of %d %s".formatted(count, wanted, what));
+        }
+    }
+
+    /** A poll that fails, as during an election, counts as no progress. */
+    private int readOrZero(Count count) throws InterruptedException {
+        try {
+            return count.read();
+        } catch (ApiClientException | ApiUnreachableException e) {
+            progress.accept("a poll failed: " + e.getMessage());
+            return 0;
+        }
+    }
+
     private void awaitCount(String what, int wanted, Count count) throws InterruptedException {
         int highest = 0;
         long progressNanos = System.nanoTime();
-        for (int present = count.read(); present < wanted; present = count.read()) {
+        for (int present = readOrZero(count); present < wanted; present = readOrZero(count)) {
             if (present > highest) {
                 highest = present;
                 progressNanos = System.nanoTime();

@@ -50,7 +50,7 @@ public final class ScaleLimit {
         this.controlPlane = controlPlane;
         this.nodes = nodes;
         this.clients = clients;
-        this.population = new Population(clients, nodes);
+        this.population = new Population(clients, nodes, this::print);
         this.timing = timing;
     }
 
@@ -153,7 +153,7 @@ public final class ScaleLimit {
             throws IOException, InterruptedException, ExecutionException {
         List<Double> heapBefore = liveHeaps();
         population.addNodes(before, step);
-        print(step.nodes() + " nodes have registered");
+        print(step.nodes() + " nodes have opened their watches");
         Thread.sleep(timing.settle());
         List<Double> heapWithNodes = liveHeaps();
         Duration cpu = controlPlane.cpuTime();
@@ -161,7 +161,6 @@ public final class ScaleLimit {
         population.addPods(before, step);
         double seconds = (System.nanoTime() - start) / 1e9;
         cpu = controlPlane.cpuTime().minus(cpu);
-        print(step.pods() + " pods are ready");
 
         Thread.sleep(timing.settle());
         Duration servers = controlPlane.cpuTime();
@@ -169,6 +168,9 @@ public final class ScaleLimit {
         Thread.sleep(timing.idle());
         double idleCores = idleCores(controlPlane.cpuTime().minus(servers));
         double nodeCores = idleCores(nodes.cpuTime().minus(generator));
+        print(
+                String.format(
+                        Locale.ROOT, "idle cores: servers %.2f, nodes %.2f", idleCores, nodeCores));
         var growth =
                 new StepResult.Growth(
                         step.minus(before),
@@ -176,6 +178,7 @@ public final class ScaleLimit {
                         cpu.toNanos() / 1e9,
                         population.scheduledEvents(step));
         var latencies = ApiProbe.measure(controlPlane, clients, step, timing.length());
+        print(latencies.describe());
         var resident = new ArrayList<Double>();
         for (ProcessHandle server : controlPlane.processes()) {
             resident.add(ProcessMemory.of(server.pid()).rssMiB());
@@ -223,7 +226,7 @@ public final class ScaleLimit {
     }
 
     private void failOver() throws IOException, InterruptedException {
-        List<Measurement> losses = LeaderLoss.measure(controlPlane.cluster(), 1, System.out);
+        List<Measurement> losses = LeaderLoss.measureLast(controlPlane.cluster(), System.out);
         System.out.println("\n" + Measurement.HEADER);
         losses.forEach(loss -> System.out.println(loss.row()));
     }

@@ -4,6 +4,7 @@ import io.trireme.benchmarks.load.Markdown;
 import io.trireme.benchmarks.load.Medians;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -62,7 +63,18 @@ record StepResult(
             double readMillis,
             double startupMillis,
             double listMillis,
-            long failed) {}
+            long failed) {
+        String describe() {
+            return String.format(
+                    Locale.ROOT,
+                    "p99: mutating %.0f ms, read %.0f ms, pod startup %.0f ms; slowest list %.0f ms; %d failed calls",
+                    mutatingMillis,
+                    readMillis,
+                    startupMillis,
+                    listMillis,
+                    failed);
+        }
+    }
 
     /** Each server's live heap in MiB: before the step, with its nodes, and with its pods too. */
     record Heaps(List<Double> before, List<Double> withNodes, List<Double> withPods) {}

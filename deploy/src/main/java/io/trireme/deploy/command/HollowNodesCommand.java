@@ -7,7 +7,6 @@ import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.certificates.Reloaded;
 import io.trireme.deploy.loop.RetryLoop;
 import io.trireme.deploy.pki.CertificateCheck;
-import io.trireme.node.agent.HollowAgentWatches;
 import io.trireme.node.hollow.HollowNode;
 import io.trireme.node.hollow.HollowNodeConfig;
 
@@ -83,6 +82,7 @@ public final class HollowNodesCommand implements Callable<Integer> {
         var metrics = new MetricRegistry();
         Deque<AutoCloseable> opened = new ArrayDeque<>();
         var spread = ServerSpread.awaitReady(servers, tls(names.getFirst()));
+        var startup = new HollowNodeStartup();
         var transports = new ArrayList<ReconnectingTransport>();
         for (int i = 0; i < names.size(); i++) {
             String name = names.get(i);
@@ -109,9 +109,10 @@ public final class HollowNodesCommand implements Callable<Integer> {
                             random,
                             metrics);
             opened.push(node);
-            if (agentWatches) {
-                opened.push(HollowAgentWatches.open(name, node.pods(), client, random));
-            }
+            startup.add(name, node, client);
+        }
+        if (agentWatches) {
+            startup.openAgentWatches().forEach(opened::push);
         }
         var reloading =
                 new RetryLoop(
@@ -128,6 +129,7 @@ public final class HollowNodesCommand implements Callable<Integer> {
                         });
         opened.push(reloading);
         reloading.start();
+        // The scale benchmark waits for this message.
         log.atInfo().addKeyValue("nodes", names).log("hollow nodes started");
         Foreground.run(
                 () -> {

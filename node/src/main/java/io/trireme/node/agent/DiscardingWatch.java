@@ -20,6 +20,8 @@ import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
@@ -35,17 +37,32 @@ final class DiscardingWatch {
     private final InformerOptions options;
     private final ApiClient client;
     private final RandomGenerator random;
-    private final Backoff backoff = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(10));
+    private final CountDownLatch opened = new CountDownLatch(1);
 
-    /** Empty until the first bookmark, which ends the initial events. */
+    /** With its jitter, the pauses of an informer. */
+    private final Backoff backoff = new Backoff(Duration.ofMillis(800), Duration.ofSeconds(15));
+
+    /** Where the watch begins until it has an event. If empty, it asks for the initial events. */
+    private Optional<String> firstVersion;
+
+    /** Empty during the initial events, which a bookmark ends. */
     private Optional<byte[]> lastEvent = Optional.empty();
 
     DiscardingWatch(
-            AgentWatch<?> watch, String nodeName, ApiClient client, RandomGenerator random) {
+            AgentWatch<?> watch,
+            String nodeName,
+            Optional<String> firstVersion,
+            ApiClient client,
+            RandomGenerator random) {
+        this.firstVersion = firstVersion;
         this.watch = watch;
         this.options = watch.options(nodeName);
         this.client = client;
         this.random = random;
+    }
+
+    boolean awaitOpen(Duration limit) throws InterruptedException {
+        return opened.await(limit.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Runs until it is interrupted. */
@@ -55,6 +72,7 @@ final class DiscardingWatch {
                 read(stream);
             } catch (ApiClientException e) {
                 lastEvent = Optional.empty();
+                firstVersion = Optional.empty();
                 report(e.getMessage());
             } catch (ApiUnreachableException e) {
                 log.atDebug().setCause(e).log("watch lost its server");
@@ -75,7 +93,9 @@ final class DiscardingWatch {
                                         WatchEventReader.read(line, watch.kind())
                                                 .object()
                                                 .getMetadata())
-                        .map(metadata -> "resourceVersion=" + metadata.getResourceVersion())
+                        .map(metadata -> metadata.getResourceVersion())
+                        .or(() -> firstVersion)
+                        .map(version -> "resourceVersion=" + version)
                         .orElse("resourceVersionMatch=NotOlderThan&sendInitialEvents=true");
         String selector =
                 options.fieldSelector().isEmpty()
@@ -96,9 +116,11 @@ final class DiscardingWatch {
             return;
         }
         backoff.reset();
+        opened.countDown();
         for (var line = stream.nextLine(); line.isPresent(); line = stream.nextLine()) {
             if (line.get().length > 0
                     && (lastEvent.isPresent()
+                            || firstVersion.isPresent()
                             || Arrays.mismatch(line.get(), BOOKMARK) == BOOKMARK.length)) {
                 lastEvent = line;
             }

@@ -9,6 +9,10 @@ import io.trireme.node.AgentWatch;
 import io.trireme.node.kubelet.reference.ReferencedObjects;
 import io.trireme.node.task.Tasks;
 
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
@@ -17,6 +21,7 @@ import java.util.random.RandomGenerator;
  */
 public final class HollowAgentWatches implements AutoCloseable {
     private final Tasks tasks = new Tasks();
+    private final List<DiscardingWatch> discarding = new ArrayList<>();
     private final ReferencedObjects references;
 
     private HollowAgentWatches(ReferencedObjects references) {
@@ -25,23 +30,39 @@ public final class HollowAgentWatches implements AutoCloseable {
 
     /**
      * @param pods of a hollow node that also watches its own Node
+     * @param nodesVersion of a list of the Nodes, which saves this node its own
      * @param random safe for all threads
      */
     public static HollowAgentWatches open(
-            String nodeName, Informer<Pod> pods, ApiClient client, RandomGenerator random) {
+            String nodeName,
+            Informer<Pod> pods,
+            Optional<String> nodesVersion,
+            ApiClient client,
+            RandomGenerator random) {
         ApiClient agent = client.withUserAgent("kubelet").through(PeerViewTransport::new);
         var watches =
                 new HollowAgentWatches(
                         new ReferencedObjects(agent, EventRecorder.NONE, random, _ -> {}));
         for (AgentWatch<?> watch : AgentWatch.ALL) {
             if (!watch.equals(AgentWatch.OWN_PODS) && !watch.equals(AgentWatch.OWN_NODE)) {
-                watches.tasks.start(
-                        "watch-" + nodeName,
-                        new DiscardingWatch(watch, nodeName, agent, random)::run);
+                var version = nodesVersion.filter(_ -> watch.equals(AgentWatch.PEERS));
+                var one = new DiscardingWatch(watch, nodeName, version, agent, random);
+                watches.discarding.add(one);
+                watches.tasks.start("watch-" + nodeName, one::run);
             }
         }
         pods.addHandler(watches.new PodHandler());
         return watches;
+    }
+
+    /** Waits until a server has accepted each watch, and returns false if one exceeds the limit. */
+    public boolean awaitOpen(Duration limit) throws InterruptedException {
+        for (DiscardingWatch watch : discarding) {
+            if (!watch.awaitOpen(limit)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private final class PodHandler implements EventHandler<Pod> {

@@ -96,6 +96,11 @@ public final class HollowNode implements AutoCloseable {
         return node;
     }
 
+    /** Waits for the first heartbeat, and returns false if the limit passes first. */
+    public boolean awaitRegistered(Duration limit) throws InterruptedException {
+        return heartbeat.awaitRegistered(limit);
+    }
+
     /** The pods that are bound to this node. */
     public Informer<Pod> pods() {
         return pods;

@@ -38,6 +38,7 @@ final class NodeHeartbeat implements AutoCloseable {
     private final InstantSource clock;
     private final NodeLease lease;
     private final CountDownLatch closing = new CountDownLatch(1);
+    private final CountDownLatch registered = new CountDownLatch(1);
     private final Thread thread;
     private Optional<Instant> statusWrittenAt = Optional.empty();
     private String nodeUid = "";
@@ -67,6 +68,10 @@ final class NodeHeartbeat implements AutoCloseable {
         var heartbeat = new NodeHeartbeat(config, client, watched, podRange, clock);
         heartbeat.thread.start();
         return heartbeat;
+    }
+
+    boolean awaitRegistered(Duration limit) throws InterruptedException {
+        return registered.await(limit.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void run() {
@@ -99,6 +104,7 @@ final class NodeHeartbeat implements AutoCloseable {
                                         .create(NodeRegistration.node(config, podRange)));
             }
             lease.renew(nodeUid);
+            registered.countDown();
             if (!lastFailure.isEmpty()) {
                 log.atInfo().addKeyValue("node", config.name()).log("heartbeat recovered");
             }

@@ -2,6 +2,7 @@ package io.trireme.node.agent;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -33,6 +35,7 @@ final class HollowAgentWatchesTest {
             HollowAgentWatches.open(
                     "n1",
                     AgentWatch.OWN_PODS.informer(informers, "n1"),
+                    Optional.empty(),
                     new ApiClient(server),
                     new Random(1));
 
@@ -108,5 +111,27 @@ final class HollowAgentWatchesTest {
 
         await().atMost(LIMIT)
                 .until(() -> !requests(server, ".*/a/secrets.*pull.*watch=true").isEmpty());
+    }
+
+    @Test
+    void onlyTheWatchOfPeersBeginsAtASharedList() throws InterruptedException {
+        try (var other = new FakeApiServer(InstantSource.system())) {
+            other.add(FakeNode.parse(Node.class, "{`metadata`:{`name`:`n2`}}"));
+            String version = String.valueOf(other.revision());
+            var pods = AgentWatch.OWN_PODS.informer(informers, "n2");
+
+            try (var second =
+                    HollowAgentWatches.open(
+                            "n2",
+                            pods,
+                            Optional.of(version),
+                            new ApiClient(other),
+                            new Random(1))) {
+                assertTrue(second.awaitOpen(LIMIT));
+                var resumed = requests(other, ".*resourceVersion=" + version + "&.*");
+                assertEquals(1, resumed.size());
+                assertEquals(requests(other, ".*triremeView=peer"), resumed);
+            }
+        }
     }
 }
