@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /** Starts, finds and stops the processes of a local cluster; who starts or stops holds its lock. */
 public final class ClusterProcesses {
@@ -32,6 +33,7 @@ public final class ClusterProcesses {
     private static final String HOLLOW_NODES = "hollow-nodes";
     private static final int LAST_LINES = 5;
     private static final String MESSAGE_MARK = "trireme: ";
+    private static final Pattern STACK_FRAME = Pattern.compile("\\t+(at |\\.\\.\\. \\d).*");
     private static final Duration STOP_LIMIT = Duration.ofSeconds(15);
 
     private final LocalCluster cluster;
@@ -263,14 +265,15 @@ public final class ClusterProcesses {
         return folder.resolve("logs").resolve(name + ".out");
     }
 
-    /** Why a process exited: its own error message, or else the end of what it wrote. */
+    /** Why a process exited: its own error message, or else its last lines without stack frames. */
     public String exitReason(String name) throws IOException {
         var output = lines(outputFile(name));
         var messages = output.stream().filter(line -> line.startsWith(MESSAGE_MARK)).toList();
         if (!messages.isEmpty()) {
             return messages.getLast().substring(MESSAGE_MARK.length());
         }
-        var written = output.isEmpty() ? lines(logFile(name)) : output;
+        var written = new ArrayList<>(output.isEmpty() ? lines(logFile(name)) : output);
+        written.removeIf(STACK_FRAME.asMatchPredicate());
         return written.isEmpty()
                 ? "it printed nothing"
                 : String.join(

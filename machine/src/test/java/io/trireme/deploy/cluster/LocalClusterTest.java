@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.cluster.LocalCluster.Place;
 import io.trireme.deploy.cluster.LocalCluster.Shape;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -230,5 +233,18 @@ final class LocalClusterTest {
         // isAlive stays true for an exited child until the JVM's reaper thread has run.
         assertFalse(ProcessFile.runs(process));
         assertEquals(List.of("server-1 stopped", "balancer was not running"), told);
+    }
+
+    @Test
+    void exitReasonOfAStackTraceIsItsMessageAndCauses() throws IOException {
+        var processes = open(ANY).processes();
+        Path output = processes.outputFile("server-1");
+        Files.createDirectories(output.getParent());
+        try (var out = new PrintStream(output.toFile(), UTF_8)) {
+            new IllegalStateException("no store", new IOException("no disk")).printStackTrace(out);
+        }
+        assertEquals(
+                "java.lang.IllegalStateException: no store\nCaused by: java.io.IOException: no disk",
+                processes.exitReason("server-1"));
     }
 }
