@@ -71,9 +71,14 @@ lay_out() {
 }
 
 add_manual() {
-  local tree=$1
+  local tree=$1 pom module
   mkdir "$tree/docs"
   cp -r "$root"/docs/. "$tree/docs/"
+  # The manual links to the modules' READMEs.
+  for pom in "$root"/*/pom.xml; do
+    module=$(basename "${pom%/*}")
+    install -D -m 644 "$root/$module/README.md" "$tree/$module/README.md"
+  done
   run_class PackageFiles "$tree/share"
 }
 
