@@ -120,8 +120,7 @@ final class FullBackups {
             }
             long sizeBytes = Files.size(file.part());
             // Allow more than half: ciphertext does not compress, and a full store is a little
-            // above its quota.
-            // The changes until the next full backup still fit.
+            // above its quota. The changes until the next full backup still fit.
             if (sizeBytes > settings.sizeBytesMax() / 8 * 5) {
                 throw new IOException(
                         "a full backup has %d MiB; set archive-max-bytes to at least twice that"

@@ -1,7 +1,8 @@
 package io.trireme.store.ratis.config;
 
 /**
- * The limits of one member. At a limit, calls are rejected and nothing grows further.
+ * The limits of one member. At a limit, calls are rejected and nothing grows further. The limits on
+ * entries in flight and on waiting calls apply to virtual and to platform threads separately.
  *
  * @param entryBytesMax the largest log entry, and so about the largest transaction
  * @param entryTransactionsMax transactions in one log entry
