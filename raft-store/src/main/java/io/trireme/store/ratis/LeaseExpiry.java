@@ -1,5 +1,7 @@
 package io.trireme.store.ratis;
 
+import com.google.common.util.concurrent.Futures;
+
 import io.trireme.store.StoreException;
 import io.trireme.store.core.Command;
 import io.trireme.store.core.Lease;
@@ -111,7 +113,7 @@ final class LeaseExpiry {
                             leases.stream()
                                     .map(lease -> proposal(command.apply(lease)))
                                     .toList())) {
-                done &= answer.resultNow();
+                done &= Futures.getUnchecked(answer);
             }
             return done;
         }

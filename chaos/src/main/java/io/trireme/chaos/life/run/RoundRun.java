@@ -1,5 +1,7 @@
 package io.trireme.chaos.life.run;
 
+import com.google.common.util.concurrent.Futures;
+
 import io.trireme.chaos.life.LifeCluster;
 import io.trireme.chaos.life.Step;
 import io.trireme.chaos.life.StepContext;
@@ -20,7 +22,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -95,7 +96,7 @@ final class RoundRun {
         try (var threads =
                 Executors.newThreadPerTaskExecutor(
                         Thread.ofPlatform().name("life-step").factory())) {
-            return threads.invokeAll(all).stream().allMatch(Future::resultNow);
+            return threads.invokeAll(all).stream().allMatch(Futures::getUnchecked);
         }
     }
 

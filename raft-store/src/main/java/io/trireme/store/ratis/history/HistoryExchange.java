@@ -1,5 +1,7 @@
 package io.trireme.store.ratis.history;
 
+import com.google.common.util.concurrent.Futures;
+
 import io.trireme.store.HistoryPoint.Match;
 import io.trireme.store.Members.Member;
 import io.trireme.store.StoreException;
@@ -23,7 +25,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 
 /** Both ends of {@link Calls#HISTORY}. Only the member that is further ahead can find a fork. */
 final class HistoryExchange {
@@ -138,7 +139,7 @@ final class HistoryExchange {
                 Executors.newThreadPerTaskExecutor(
                         Thread.ofVirtual().name("store-" + config.self() + "-compare").factory())) {
             return threads.invokeAll(calls).stream()
-                    .map(Future::resultNow)
+                    .map(Futures::getUnchecked)
                     .flatMap(Optional::stream)
                     .toList();
         }

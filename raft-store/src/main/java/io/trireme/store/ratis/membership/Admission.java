@@ -1,5 +1,7 @@
 package io.trireme.store.ratis.membership;
 
+import com.google.common.util.concurrent.Futures;
+
 import io.trireme.store.ratis.files.Enrollment;
 import io.trireme.store.ratis.files.StoredPeers;
 
@@ -21,7 +23,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
 /**
@@ -108,7 +109,7 @@ public final class Admission {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             Stream<Callable<FirstStart.Answer>> calls =
                     others.stream().map(peer -> () -> ask(peer));
-            return threads.invokeAll(calls.toList()).stream().map(Future::resultNow).toList();
+            return threads.invokeAll(calls.toList()).stream().map(Futures::getUnchecked).toList();
         }
     }
 

@@ -1,5 +1,7 @@
 package io.trireme.store.ratis.membership;
 
+import com.google.common.util.concurrent.Futures;
+
 import io.trireme.store.Members;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.MemberStartException;
@@ -142,8 +144,7 @@ public final class RemoteGroup implements AutoCloseable {
                         var _ = calls.submit(() -> describe(address));
                     }
                 }
-                calls.take()
-                        .resultNow()
+                Futures.getUnchecked(calls.take())
                         .ifPresent(
                                 reply -> {
                                     replies.add(reply);
