@@ -15,7 +15,12 @@ import java.util.function.IntSupplier;
  */
 final class CommitDelay {
     /** An entry that took seconds says nothing about the next. */
-    private static final long NANOS_MAX = MILLISECONDS.toNanos(20);
+    private static final long NANOS_MAX = MILLISECONDS.toNanos(100);
+
+    /** Busy cores need time for each writer, so the maximum applies only from this many on. */
+    private static final int MANY_WRITES = 50;
+
+    private static final int FEW_WRITES = 10;
 
     /** Each write after the first adds an eighth of the last round's duration. */
     private static final int PARTS = 8;
@@ -41,6 +46,20 @@ final class CommitDelay {
         this.nanosMax = nanosMax;
     }
 
+    /**
+     * How many of a group's proposals are likely to be followed by another at once. Beside large
+     * batches, a small one is not: it usually renews a Lease.
+     *
+     * @param writes of each proposal
+     */
+    static int expectedBack(int... writes) {
+        int batches = 0;
+        for (int count : writes) {
+            batches += count >= FEW_WRITES ? 1 : 0;
+        }
+        return batches > 0 ? batches : writes.length;
+    }
+
     /** To be called when another waits. */
     void joined() {
         if (waiting.getAsInt() >= expected) {
@@ -52,8 +71,8 @@ final class CommitDelay {
      * Waits until as many more wait as were answered, or the time is over. One thread at a time may
      * do so.
      *
-     * @param answered how many proposals the last group held
-     * @param writes how many writes those held; a single write is not waited for
+     * @param answered how many proposals are expected back
+     * @param writes how many writes the last group held; a single write is not waited for
      * @param tookNanos how long it took
      */
     void await(int answered, int writes, long tookNanos) {
@@ -77,6 +96,8 @@ final class CommitDelay {
      * A few writers wait little. Many gain more from sharing an entry than they lose by waiting.
      */
     long limitNanos(int writes, long tookNanos) {
-        return Math.min(tookNanos / PARTS * Math.min(writes - 1, ROUNDS_MAX * PARTS), nanosMax);
+        return Math.min(
+                tookNanos / PARTS * Math.min(writes - 1, ROUNDS_MAX * PARTS),
+                nanosMax / MANY_WRITES * Math.clamp(writes, FEW_WRITES, MANY_WRITES));
     }
 }

@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -245,11 +246,14 @@ public final class GroupCommit {
     }
 
     private List<Proposal> next(RaftServer server, List<Proposal> committed, long begunNanos) {
-        int writes = committed.stream().mapToInt(Proposal::commandCount).sum();
+        int[] writes = committed.stream().mapToInt(Proposal::commandCount).toArray();
         lock.lock();
         try {
             if (inFlightMax == 1) {
-                delay.await(committed.size(), writes, nanoTime.getAsLong() - begunNanos);
+                delay.await(
+                        CommitDelay.expectedBack(writes),
+                        Arrays.stream(writes).sum(),
+                        nanoTime.getAsLong() - begunNanos);
             }
             inFlight--;
             return take(server);

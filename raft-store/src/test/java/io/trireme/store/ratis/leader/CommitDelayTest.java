@@ -67,13 +67,21 @@ class CommitDelayTest {
     }
 
     @Test
-    void theLimitGrowsWithTheWritersUpToTwoRoundsOrTwentyMilliseconds() {
+    void theLimitGrowsWithTheWritersUpToTwoRoundsOrATenthOfASecond() {
         var bounded = new CommitDelay(lock, () -> 0);
 
         assertEquals(500, bounded.limitNanos(2, 4_000));
         assertEquals(1_000, bounded.limitNanos(3, 4_000));
         assertEquals(8_000, bounded.limitNanos(500, 4_000));
-        assertEquals(MILLISECONDS.toNanos(20), bounded.limitNanos(500, HOURS.toNanos(1)));
+        assertEquals(MILLISECONDS.toNanos(20), bounded.limitNanos(2, HOURS.toNanos(1)));
+        assertEquals(MILLISECONDS.toNanos(60), bounded.limitNanos(30, HOURS.toNanos(1)));
+        assertEquals(MILLISECONDS.toNanos(100), bounded.limitNanos(500, HOURS.toNanos(1)));
+    }
+
+    @Test
+    void aLeaseRenewalBesideLargeBatchesIsNotExpectedBack() {
+        assertEquals(2, CommitDelay.expectedBack(30, 1, 20));
+        assertEquals(3, CommitDelay.expectedBack(1, 1, 2));
     }
 
     @Test
