@@ -277,12 +277,10 @@ public final class MetadataCaches implements AutoCloseable {
     }
 
     private static List<String> owners(PartialObjectMetadata object) {
-        return object.getMetadata().getOwnerReferences() == null
+        var references = object.getMetadata().getOwnerReferences();
+        return references == null || references.isEmpty()
                 ? List.of()
-                : object.getMetadata().getOwnerReferences().stream()
-                        .map(OwnerReference::getUid)
-                        .distinct()
-                        .toList();
+                : references.stream().map(OwnerReference::getUid).distinct().toList();
     }
 
     /** Whether it has a cache here. Events are many, own nothing and expire by themselves. */

@@ -20,6 +20,9 @@ final class BlockEncoder {
     private static final int GATHERED_BYTES_MAX = 16 << 10;
     private static final int KEPT_BYTES_MAX = 4 << 20;
 
+    /** An estimate for the revisions, lease and length before each value. */
+    private static final int NUMBERS_BYTES = 48;
+
     private Buffer out = new Buffer();
 
     private static final class Buffer extends ByteArrayOutputStream {
@@ -59,7 +62,7 @@ final class BlockEncoder {
 
     private static List<Bytes> values(List<ArchivedChange> changes) {
         var pieces = new ArrayList<Bytes>();
-        var gathered = new ByteWriter(1024 * changes.size());
+        var gathered = new ByteWriter(gatheredBytes(changes));
         for (ArchivedChange archived : changes) {
             Optional<KeyValue> entry = archived.change().entry();
             gathered.writeByte(entry.isPresent() ? 1 : 0).writeSize(archived.leaseSeconds());
@@ -78,6 +81,16 @@ final class BlockEncoder {
         }
         pieces.add(gathered.toBytes());
         return pieces;
+    }
+
+    private static int gatheredBytes(List<ArchivedChange> changes) {
+        int bytes = 0;
+        for (ArchivedChange archived : changes) {
+            Optional<KeyValue> entry = archived.change().entry();
+            int value = entry.isPresent() ? entry.get().value().sizeBytes() : 0;
+            bytes += NUMBERS_BYTES + (value <= GATHERED_BYTES_MAX ? value : 0);
+        }
+        return bytes;
     }
 
     private Block.Part append(List<Bytes> pieces) throws IOException {
