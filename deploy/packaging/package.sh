@@ -223,7 +223,7 @@ mv "$work/tree" "$work/$name"
 add_manual "$work/$name"
 add_bill_of_materials "$work/$name"
 add_caches "$work/$name"
-chmod -R u+w,go=rX "$work/$name"
+chmod -R u+w,go=rX "${work:?}/$name"
 for format in $formats; do "write_$format"; done
 # It also covers what earlier runs wrote for other architectures.
 (cd "$out" && shopt -s nullglob && sha256sum trireme[-_]"$version"*.{tar.gz,deb,rpm,cdx.json} >SHA256SUMS)
