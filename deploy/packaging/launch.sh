@@ -73,6 +73,8 @@ tuning() {
       -XX:C1MaxInlineLevel=3 -XX:C1MaxInlineSize=20 -XX:Tier3LoadFeedback=1000
       # C2 waits for 4,096 calls or 131,072 iterations of a trained method, so it takes less CPU from a start.
       -XX:Tier2InvokeNotifyFreqLog=12 -XX:Tier2BackedgeNotifyFreqLog=17
+      # C1 skips what a start calls only a few times, and code spends less time in the slow profiling tier.
+      -XX:Tier0InvokeNotifyFreqLog=8 -XX:Tier4InvocationThreshold=2000 -XX:Tier4CompileThreshold=6000
       # By default, methods that were rare in the AOT training need 100 to 250 times as many calls to be compiled.
       -XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfileDelayFactor=1 -XX:Tier2ProfileDelayFactor=10
       # Keep the machine code of what has not run for a while, or each burst of work begins cold.
@@ -82,7 +84,12 @@ tuning() {
       # Only code that C2 has compiled uses the processor's AES instructions, and Raft's TLS needs them at once.
       # The compile queue is matched against these for each task, which is slow with a wildcard in a class name.
       -XX:CompileCommand=quiet
-      '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.'{GCTR,GHASH,GaloisCounterMode,CounterMode}'::*,0.005') ;;
+      '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.'{GCTR,GHASH,GaloisCounterMode,CounterMode}'::*,0.005')
+      # Below four cores the JVM has one C2 thread, which gets too small a share of them under load.
+      [ "$(nproc 2>/dev/null || echo 4)" -ge 4 ] || common+=(-XX:CICompilerCount=3 -XX:-UseDynamicNumberOfCompilerThreads)
+      # A method that C2 did not compile in training gets there very late, and training is short.
+      [ -z "${TRIREME_AOT_OUTPUT:-}" ] ||
+        common+=(-XX:Tier4InvocationThreshold=600 -XX:Tier4MinInvocationThreshold=100 -XX:Tier4CompileThreshold=2000) ;;
     # An agent runs on every node, so resident memory counts most: a small young generation, a heap that
     # shrinks after a full collection, machine code only for what is hot, one Netty arena of small chunks,
     # and freed native memory returned.
@@ -134,9 +141,6 @@ jvm_options() {
   esac
   if [ -n "${TRIREME_AOT_OUTPUT:-}" ]; then
     common+=("-XX:AOTCacheOutput=$TRIREME_AOT_OUTPUT/$role.aot")
-    # A method that C2 did not compile in training gets there very late, and training is short.
-    [ "$role" != server ] || common+=(-XX:Tier4InvocationThreshold=600 -XX:Tier4MinInvocationThreshold=100
-      -XX:Tier4CompileThreshold=2000)
   elif [ -f "$aot/$role.aot" ]; then
     common+=("-XX:AOTCache=$aot/$role.aot" '-Xlog:aot*=off,cds*=off:stderr')
   fi
