@@ -12,9 +12,11 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.util.List;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The writes that only show that their writer lives. The archive leaves them out.
@@ -32,9 +34,17 @@ record Heartbeats(Supplier<PastKeys> keys) {
     private static final Bytes ENDPOINTS = Bytes.utf8("/registry/core/endpoints/");
 
     private static final String LEADER = "control-plane.alpha.kubernetes.io/leader";
-    private static final Pattern RENEWED =
-            Pattern.compile(
-                    "\"(renewTime|time|resourceVersion|trireme\\.io/fence-(guarded-)?renewal)\":\"[^\"]*\"");
+
+    /** The JSON before each string that a renewal changes. */
+    private static final List<String> RENEWED =
+            Stream.of(
+                            "renewTime",
+                            "time",
+                            "resourceVersion",
+                            "trireme.io/fence-renewal",
+                            "trireme.io/fence-guarded-renewal")
+                    .map(name -> "\"" + name + "\":\"")
+                    .toList();
 
     /** The part of an encrypted value that names its key. A write with another key is a change. */
     private static final Pattern KEY_NAME = Pattern.compile("k8s:enc:([^:]*:){3}");
@@ -61,9 +71,32 @@ record Heartbeats(Supplier<PastKeys> keys) {
         }
         String value =
                 (encrypted ? keyName.group() : "")
-                        + (object ? lastingObject(plain) : RENEWED.matcher(plain).replaceAll(""));
+                        + (object ? lastingObject(plain) : withoutRenewed(plain));
         return new KeyValue(
                 entry.key(), Bytes.utf8(value), entry.created(), entry.created(), 1, entry.lease());
+    }
+
+    /** Uses no regular expression, because every server runs it twice for each node's renewal. */
+    private static String withoutRenewed(String json) {
+        String rest = json;
+        for (String field : RENEWED) {
+            rest = withoutString(rest, field);
+        }
+        return rest;
+    }
+
+    private static String withoutString(String json, String field) {
+        var kept = new StringBuilder();
+        int from = 0;
+        for (int at = json.indexOf(field); at >= 0; at = json.indexOf(field, from)) {
+            int end = json.indexOf('"', at + field.length());
+            if (end < 0) {
+                break;
+            }
+            kept.append(json, from, at);
+            from = end + 1;
+        }
+        return from == 0 ? json : kept.append(json, from, json.length()).toString();
     }
 
     /** Parses the object, because a user's label or annotation may have any name. */
@@ -80,8 +113,7 @@ record Heartbeats(Supplier<PastKeys> keys) {
                 .forEach(condition -> remove(condition, "lastHeartbeatTime"));
         if (object.at("/metadata/annotations") instanceof ObjectNode annotations
                 && annotations.path(LEADER).isString()) {
-            annotations.put(
-                    LEADER, RENEWED.matcher(annotations.path(LEADER).asString()).replaceAll(""));
+            annotations.put(LEADER, withoutRenewed(annotations.path(LEADER).asString()));
         }
         return object.toString();
     }
