@@ -27,8 +27,8 @@ final class HungApplyIT {
         try (var group = new TestGroup(folder, StoreLimits.DEFAULT, 3).openAll()) {
             String sick = group.awaitLeader();
             RatisStore healthy = group.store(group.follower());
-            // The apply thread takes this lock for each entry.
-            var applying = (Lock) field(field(group.store(sick), "applied"), "lock");
+            // The apply thread takes this lock to publish each change.
+            var applying = (Lock) field(field(group.store(sick), "watches"), "lock");
             applying.lock();
             try {
                 await().atMost(LIMIT)
