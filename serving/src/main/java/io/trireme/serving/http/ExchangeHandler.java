@@ -268,7 +268,8 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
         } catch (RuntimeException | Error e) {
             LOG.atError().addKeyValue("request", request).setCause(e).log("reply failed");
         } finally {
-            if (!sent) {
+            // A whole reply may acknowledge a write, whatever failed after it.
+            if (!sent && !reply.hasWhole()) {
                 reply.abort();
             }
             server.bodyBudget().release(whole.reservedBytes());

@@ -173,6 +173,10 @@ final class ReplyChannel {
                         EmptyHttpHeaders.INSTANCE);
     }
 
+    boolean hasWhole() {
+        return whole != null;
+    }
+
     /**
      * Writes the reply of {@link #finishWith}, on the event loop and without a flush.
      *

@@ -95,6 +95,20 @@ final class HttpServerIT {
 
     @ParameterizedTest
     @EnumSource
+    void wholeReplyArrivesAlthoughTheHandlerFailsAfterwards(Version version) throws Exception {
+        wire.serve(
+                (_, target) -> {
+                    target.send(ok(text(100)));
+                    throw new IllegalStateException("planted failure after the reply");
+                });
+        try (var client = wire.client(version)) {
+            var post = wire.request("/").POST(BodyPublishers.noBody()).build();
+            assertArrayEquals(text(100), client.send(post, BodyHandlers.ofByteArray()).body());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void headHasTheLengthAndNoBody(Version version) throws Exception {
         wire.serve((_, target) -> target.send(ok(text(1234))));
         try (var client = wire.client(version)) {
