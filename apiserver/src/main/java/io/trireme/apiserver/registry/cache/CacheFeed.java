@@ -347,8 +347,8 @@ public final class CacheFeed implements AutoCloseable {
         }
         if (!startedAt.isAfter(progress) && trouble.isPresent()) {
             log.atInfo().addKeyValue("revision", progress).log("watch caches loaded");
-            loaded = true;
             trouble = Optional.empty();
+            loaded = true;
         }
         moved.signalAll();
     }
