@@ -335,6 +335,19 @@ final class ClusterSettingsTest {
     }
 
     @Test
+    void configuredArchiveLimitDiffersFromTheDefaultOfAnOlderRelease() {
+        String key = "archive-max-bytes";
+        var own = load("--quota-backend-bytes=4GiB", "--" + key + "=8GiB").values();
+        var old = new TreeMap<>(own);
+        old.put(key, load().values().get(key));
+        var reports = new TreeMap<String, Optional<SettingsReport>>();
+        reports.put("new", Optional.of(new SettingsReport(own, "")));
+        reports.put("old", Optional.of(new SettingsReport(old, "")));
+
+        assertTrue(new SettingsView(own, reports).document().differing().contains(key));
+    }
+
+    @Test
     void serversDifferByMeaningAndOldOnesAreNotCompared() {
         var reports = new TreeMap<String, Optional<SettingsReport>>();
         reports.put(

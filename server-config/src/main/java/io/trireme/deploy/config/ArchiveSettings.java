@@ -52,7 +52,8 @@ public record ArchiveSettings(
         var loaded =
                 new ArchiveSettings(
                         durationOrOff(settings, "archive-retention"),
-                        settings.bytes("archive-max-bytes", sizeBytesDefault, 1L << 20, 1L << 50),
+                        settings.bytesWithDerivedDefault(
+                                "archive-max-bytes", sizeBytesDefault, 1L << 20, 1L << 50),
                         settings.findText("archive-url")
                                 .filter(url -> !url.isBlank())
                                 .map(ArchiveUrl::ofSetting),

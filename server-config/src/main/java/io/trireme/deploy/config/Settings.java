@@ -262,6 +262,12 @@ public final class Settings {
         return number(key, preset, min, max);
     }
 
+    /** Like {@link #numberByMachine}, for bytes whose default depends on another key. */
+    long bytesWithDerivedDefault(String key, long preset, long min, long max) {
+        byMachine.add(key);
+        return bytes(key, preset, min, max);
+    }
+
     /** A number such as {@code 0.1}. */
     public double decimal(String key, double preset, double min, double max) {
         presets.put(key, String.valueOf(preset));
