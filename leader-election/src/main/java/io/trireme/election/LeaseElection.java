@@ -79,7 +79,10 @@ final class LeaseElection {
     private boolean eligible = true;
 
     /** The hold-back starts no earlier, so that candidates that start together keep their order. */
-    private long eligibleAt;
+    private long holdBackFrom;
+
+    /** The holder has ended, and the hold-back starts when a fresh read succeeds. */
+    private boolean awaitsStore;
 
     /**
      * @param suffixes never gives the same twice; makes each term's identity unique
@@ -91,7 +94,7 @@ final class LeaseElection {
         this.patience = new RequestBackoff(config.retryPeriod(), config.renewDeadline());
         this.nextAttemptAt = now;
         this.restUntil = now;
-        this.eligibleAt = now;
+        this.holdBackFrom = now;
     }
 
     ElectionStep next(long now, Instant wallTime) {
@@ -114,8 +117,8 @@ final class LeaseElection {
         if (now - attemptAt < 0) {
             return new ElectionStep.Wait(attemptAt);
         }
-        if (mustRead) {
-            return new ElectionStep.Read(false, now + patience.answerNanos());
+        if (mustRead || awaitsStore) {
+            return new ElectionStep.Read(awaitsStore, now + patience.answerNanos());
         }
         if (!eligible) {
             return new ElectionStep.Wait(now + ELIGIBILITY_POLL.toNanos());
@@ -152,7 +155,7 @@ final class LeaseElection {
                 // answer: its sight does not tell the fence's token, as others may have changed
                 // the Lease since.
                 ? observed.changedAt()
-                : later(observed.freeAt(), eligibleAt) + holdBack.toNanos();
+                : later(observed.freeAt(), holdBackFrom) + holdBack.toNanos();
     }
 
     private ElectionStep start(long now, Instant wallTime) {
@@ -235,7 +238,7 @@ final class LeaseElection {
     /** Sets whether this candidate may acquire the lease. A running term is not affected. */
     void eligible(boolean value, long now) {
         if (value && !eligible) {
-            eligibleAt = now;
+            holdBackFrom = now;
         }
         eligible = value;
     }
@@ -270,10 +273,15 @@ final class LeaseElection {
     /**
      * The holder of this identity has ended for certain: its lease need not be waited out. Should
      * that be wrong, its writes are refused from the next term on, as those of any late leader.
+     *
+     * <p>The holder may have led the store too. A hold-back that ran during the store's election
+     * would be over before the preferred candidate could write, and the store's new leader would
+     * win every lease.
      */
     void ended(String holderIdentity, long now) {
         observed.end(holderIdentity, now);
         if (phase == Phase.FOLLOWING) {
+            awaitsStore |= holdBack.isPositive() && holderIdentity.equals(observed.holder());
             nextAttemptAt = now;
         }
     }
@@ -300,6 +308,10 @@ final class LeaseElection {
         look(lease, now);
         watched = false;
         mustRead = false;
+        if (awaitsStore) {
+            awaitsStore = false;
+            holdBackFrom = now;
+        }
         if (phase == Phase.LEADING && !holds()) {
             phase = Phase.STOPPING;
         }

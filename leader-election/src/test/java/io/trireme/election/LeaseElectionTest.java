@@ -108,6 +108,34 @@ class LeaseElectionTest {
     }
 
     @Test
+    void holdBackAfterAHoldersEndStartsWhenTheStoreResponds() {
+        var held = Optional.of(trial.held("s2_x", "2026-01-01T00:00:00Z"));
+        election.holdBack(Duration.ofMillis(500));
+        election.seen(held, 0);
+        election.ended("s2_x", SECOND);
+
+        assertTrue(assertInstanceOf(ElectionStep.Read.class, election.next(SECOND, WALL)).fresh());
+        election.failed(2 * SECOND);
+        election.seen(held, 2 * SECOND);
+        long now = 3 * SECOND;
+        assertTrue(assertInstanceOf(ElectionStep.Read.class, election.next(now, WALL)).fresh());
+        election.read(held, now);
+
+        long turn = assertInstanceOf(ElectionStep.Wait.class, election.next(now, WALL)).until();
+        assertEquals(now + SECOND / 2, turn);
+        election.seen(held, turn);
+        assertInstanceOf(ElectionStep.Write.class, election.next(turn, WALL));
+    }
+
+    @Test
+    void preferredCandidateWritesWithoutWaitingForTheStore() {
+        election.seen(Optional.of(trial.held("s2_x", "2026-01-01T00:00:00Z")), 0);
+        election.ended("s2_x", SECOND);
+
+        assertInstanceOf(ElectionStep.Write.class, election.next(SECOND, WALL));
+    }
+
+    @Test
     void watchedLeaseIsTakenWhenItLapsesAndLookedAtLessOften() {
         var held = trial.held("s2_x", "2026-01-01T00:00:00Z");
         election.seen(Optional.of(held), SECOND);
