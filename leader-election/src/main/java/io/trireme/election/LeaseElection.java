@@ -281,7 +281,11 @@ final class LeaseElection {
     void ended(String holderIdentity, long now) {
         observed.end(holderIdentity, now);
         if (phase == Phase.FOLLOWING) {
-            awaitsStore |= holdBack.isPositive() && holderIdentity.equals(observed.holder());
+            if (holderIdentity.equals(observed.holder())) {
+                awaitsStore = holdBack.isPositive();
+                // A read from the server's cache would only repeat what the watch has shown.
+                mustRead &= !watched;
+            }
             nextAttemptAt = now;
         }
     }

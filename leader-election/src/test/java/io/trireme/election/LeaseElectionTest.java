@@ -102,8 +102,6 @@ class LeaseElectionTest {
         assertInstanceOf(ElectionStep.Wait.class, election.next(SECOND, WALL));
 
         election.ended("s2_x", SECOND);
-        assertInstanceOf(ElectionStep.Read.class, election.next(SECOND, WALL));
-        election.read(Optional.of(held), SECOND);
         assertInstanceOf(ElectionStep.Write.class, election.next(SECOND, WALL));
     }
 
@@ -128,10 +126,16 @@ class LeaseElectionTest {
     }
 
     @Test
-    void preferredCandidateWritesWithoutWaitingForTheStore() {
-        election.seen(Optional.of(trial.held("s2_x", "2026-01-01T00:00:00Z")), 0);
+    void candidateWithoutAWatchReadsTheLeaseOfAnEndedHolderFirst() {
+        var held = Optional.of(trial.held("s2_x", "2026-01-01T00:00:00Z"));
+        election.read(held, 0);
+        assertInstanceOf(ElectionStep.Wait.class, election.next(0, WALL));
+
         election.ended("s2_x", SECOND);
 
+        assertEquals(
+                new ElectionStep.Read(false, SECOND + SECOND / 2), election.next(SECOND, WALL));
+        election.read(held, SECOND);
         assertInstanceOf(ElectionStep.Write.class, election.next(SECOND, WALL));
     }
 
