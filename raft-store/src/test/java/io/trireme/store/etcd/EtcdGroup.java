@@ -10,7 +10,6 @@ import io.trireme.store.ratis.TestAuthority;
 import io.trireme.store.ratis.TestGroup;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.config.StoreTls;
-import io.trireme.store.ratis.config.StoreUpkeep;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -33,13 +32,14 @@ final class EtcdGroup implements AutoCloseable {
     private final Map<String, String> urls = new TreeMap<>();
 
     EtcdGroup(Path folder) {
-        this(folder, StoreUpkeep.DEFAULT);
+        this(folder, new TestGroup(folder, StoreLimits.DEFAULT, 3));
     }
 
-    EtcdGroup(Path folder, StoreUpkeep upkeep) {
+    /** Opens the three members of {@code closed}. */
+    EtcdGroup(Path folder, TestGroup closed) {
         authority = new TestAuthority(folder.resolve("etcd-pki"), "etcd");
         client = authority.issue("client");
-        members = new TestGroup(folder, StoreLimits.DEFAULT, upkeep, 3).openAll();
+        members = closed.openAll();
         List<Integer> ports = TestGroup.freePorts(3);
         for (int i = 0; i < ports.size(); i++) {
             urls.put(members.ids().get(i), "https://127.0.0.1:" + ports.get(i));

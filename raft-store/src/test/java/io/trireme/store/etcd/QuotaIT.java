@@ -48,8 +48,9 @@ class QuotaIT {
     }
 
     private static EtcdGroup open(String name, long quotaBytes, HistoryRetention retention) {
-        var quota = new SpaceQuota(quotaBytes);
-        return new EtcdGroup(folder.resolve(name), new StoreUpkeep(quota, retention));
+        var upkeep = new StoreUpkeep(new SpaceQuota(quotaBytes), retention);
+        var members = new TestGroup(folder.resolve(name), StoreLimits.DEFAULT, upkeep, 3);
+        return new EtcdGroup(folder.resolve(name), members.withLongDeadlines());
     }
 
     private static void eventually(Callable<Boolean> condition) {

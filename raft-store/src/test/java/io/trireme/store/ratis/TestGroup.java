@@ -71,7 +71,7 @@ public final class TestGroup implements AutoCloseable {
     }
 
     /** For tests without faults, in which the default deadlines would only measure the machine. */
-    TestGroup withLongDeadlines() {
+    public TestGroup withLongDeadlines() {
         timeouts =
                 new StoreTimeouts(
                         TIMEOUTS.electionTimeoutMin(),
