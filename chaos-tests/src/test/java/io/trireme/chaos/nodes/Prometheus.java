@@ -47,8 +47,7 @@ record Prometheus(Programs network, RunningCommand process) implements AutoClose
                 Files.writeString(
                         directory.resolve("prometheus.yaml"),
                         Files.readString(shipped("prometheus.yaml"))
-                                .replace("192.0.2.10:6443", FIRST_SERVER)
-                                .replace("scrape_interval: 15s", "scrape_interval: 3s"));
+                                .replace("192.0.2.10:6443", FIRST_SERVER));
         Programs network = nodes.onGateway();
         return new Prometheus(
                 network,
