@@ -26,7 +26,8 @@ public interface Rivals {
 
     /**
      * Returns how long to delay acquiring a free lease, so that several leases spread over the
-     * servers. It is called before each step and must not block.
+     * servers. After {@link #awaitEnd}, the delay starts when a consistent read of the Lease has
+     * succeeded. This method is called before each step and must not block.
      *
      * @param lastHolder the name of the previous holder, which is unlikely to acquire it again;
      *     empty if there was none
