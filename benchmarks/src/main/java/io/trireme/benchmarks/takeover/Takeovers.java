@@ -2,34 +2,42 @@ package io.trireme.benchmarks.takeover;
 
 import io.trireme.benchmarks.Machine;
 import io.trireme.benchmarks.load.Arguments;
+import io.trireme.benchmarks.load.BadArgumentException;
 import io.trireme.chaos.cluster.ClusterState;
 import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaos.cluster.TriremeScript;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * From the loss of the server that leads the controllers to its successor's first write, on three
  * real servers; prints a table and histograms for docs/evidence/benchmarks.md, and the exit code is
- * 1 when a goal is missed. Arguments: {@code kills=} (50), {@code stops=} (20), {@code pauses=}
- * (10); 0 leaves one out. {@code settle=} seconds of work before each loss (0: the server that was
- * lost last has only just started).
+ * 1 when this checkout misses a goal. Arguments: {@code kills=} (50), {@code stops=} (20), {@code
+ * pauses=} (10); 0 leaves one out. {@code settle=} seconds of work before each loss (0: the server
+ * that was lost last has only just started). {@code against=} names another built checkout. The two
+ * builds take turns, one cluster at a time, and {@code rounds=} (1) repeats that.
  */
 public final class Takeovers {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final String CONTROLLERS = "controller-manager";
 
     private final RunningCluster cluster;
+    private final Build build;
     private final Duration settle;
     private final PrintStream out;
 
-    private Takeovers(RunningCluster cluster, Duration settle, PrintStream out) {
+    private Takeovers(RunningCluster cluster, Build build, Duration settle, PrintStream out) {
+        this.build = build;
         this.settle = settle;
         this.cluster = cluster;
         this.out = out;
@@ -50,42 +58,84 @@ public final class Takeovers {
         }
     }
 
-    public static void main(String[] arguments) throws IOException, InterruptedException {
+    /**
+     * A checkout, and its takeovers of all rounds.
+     *
+     * @param label follows each of its results
+     */
+    private record Build(TriremeScript script, String label, Map<Loss, List<Double>> seconds) {
+        Build(TriremeScript script, String label) {
+            this(script, label, new EnumMap<>(Loss.class));
+        }
+
+        static Build of(String name) {
+            Path checkout = Path.of(name).toAbsolutePath();
+            if (!Files.isDirectory(checkout.resolve("deploy/target/dist"))) {
+                throw new BadArgumentException("against=" + name + " is not a built checkout");
+            }
+            return new Build(new TriremeScript(checkout.resolve("trireme")), " in " + name);
+        }
+
+        void add(Loss loss, double time) {
+            seconds.computeIfAbsent(loss, _ -> new ArrayList<>()).add(time);
+        }
+
+        Stream<TakeoverTimes> results() {
+            return seconds.entrySet().stream()
+                    .map(
+                            one ->
+                                    new TakeoverTimes(
+                                            one.getKey().title + label,
+                                            one.getKey().goalSeconds,
+                                            one.getValue()));
+        }
+    }
+
+    public static void main(String[] arguments) throws Exception {
         var given =
                 Arguments.parse(
                         arguments,
-                        Map.of("kills", "50", "stops", "20", "pauses", "10", "settle", "0"));
+                        Map.of(
+                                "kills", "50", "stops", "20", "pauses", "10", "settle", "0",
+                                "against", "", "rounds", "1"));
         var counts = new EnumMap<Loss, Integer>(Loss.class);
         counts.put(Loss.KILLED, given.countOrNone("kills"));
         counts.put(Loss.STOPPED, given.countOrNone("stops"));
         counts.put(Loss.SILENT, given.countOrNone("pauses"));
-        counts.values().removeIf(count -> count == 0);
+        var settle = Duration.ofSeconds(given.countOrNone("settle"));
+        var builds = new ArrayList<>(List.of(new Build(TriremeScript.require(), "")));
+        String against = given.values().get("against");
+        if (!against.isEmpty()) {
+            builds.add(Build.of(against));
+        }
         var out = System.out;
         out.println("Machine: " + Machine.describe() + "\n");
-        var results = new ArrayList<TakeoverTimes>();
-        try (var cluster = RunningCluster.up(3, 0)) {
-            cluster.kubectl()
-                    .runWithInput(SuccessorWatch.manifests(), "apply", "-f", "-")
-                    .requireSuccess();
-            var takeovers =
-                    new Takeovers(cluster, Duration.ofSeconds(given.countOrNone("settle")), out);
-            for (var loss : counts.entrySet()) {
-                results.add(takeovers.measure(loss.getKey(), loss.getValue()));
+        for (int round = 0; round < given.count("rounds"); round++) {
+            // The order alternates, so that the machine's drift affects both builds alike.
+            for (Build build : round % 2 == 0 ? builds : builds.reversed()) {
+                Path directory = Files.createTempDirectory("trireme-cluster-");
+                try (var cluster = RunningCluster.up(build.script(), directory, 3, 0, "hollow")) {
+                    new Takeovers(cluster, build, settle, out).measure(counts);
+                }
             }
         }
+        var results = builds.stream().flatMap(Build::results).toList();
         out.println("\n" + TakeoverTimes.HEADER);
         results.forEach(result -> out.println(result.row()));
         results.forEach(result -> out.println("\n" + result.histogram()));
-        System.exit(results.stream().allMatch(TakeoverTimes::met) ? 0 : 1);
+        System.exit(builds.getFirst().results().allMatch(TakeoverTimes::met) ? 0 : 1);
     }
 
-    private TakeoverTimes measure(Loss loss, int times) throws IOException, InterruptedException {
-        var seconds = new ArrayList<Double>();
-        for (int i = 1; i <= times; i++) {
-            settle();
-            seconds.add(lose(loss, i));
+    private void measure(Map<Loss, Integer> counts) throws IOException, InterruptedException {
+        cluster.kubectl()
+                .runWithInput(SuccessorWatch.manifests(), "apply", "-f", "-")
+                .requireSuccess();
+        for (var loss : counts.entrySet()) {
+            for (int i = 1; i <= loss.getValue(); i++) {
+                settle();
+                build.add(loss.getKey(), lose(loss.getKey(), i));
+            }
         }
-        return new TakeoverTimes(loss.title, loss.goalSeconds, seconds);
     }
 
     private void settle() throws IOException, InterruptedException {
@@ -115,10 +165,11 @@ public final class Takeovers {
             wrote = (times.wroteNanos() - lost) / 1e9;
             out.printf(
                     Locale.ROOT,
-                    "%-7s %2d  %s%s: successor leads after %.3f s, first write after %.3f s (load %s)%n",
+                    "%-7s %2d  %s%s%s: successor leads after %.3f s, first write after %.3f s (load %s)%n",
                     loss,
                     number,
                     leader,
+                    build.label(),
                     ledLog ? ", which led the log too" : "",
                     (times.leadsNanos() - lost) / 1e9,
                     wrote,
