@@ -67,9 +67,10 @@ final class MachineRun implements Machine.Output {
     }
 
     private ClusterCheck check() {
+        // A new node's first pod also waits for the import of the built-in images.
+        Duration least = ClusterCheck.TIMEOUT_DEFAULT.multipliedBy(2);
         // An operator who raises --timeout has a slow machine.
-        Duration limit =
-                Collections.max(List.of(ClusterCheck.TIMEOUT_DEFAULT, timeout.dividedBy(5)));
+        Duration limit = Collections.max(List.of(least, timeout.dividedBy(5)));
         return new ClusterCheck(limit, new SecureRandom(), display::progress);
     }
 

@@ -92,7 +92,8 @@ final class Diagnosis {
             case START ->
                     new Advice(
                             "containerd cannot start the pod, or the node is overloaded",
-                            AGENT_LOG + " and containerd's; on a slow node, raise --timeout");
+                            AGENT_LOG
+                                    + " and containerd's; on a slow node, run `trireme check` with a longer --timeout");
             case LOGS, EXEC ->
                     new Advice(
                             "the servers cannot reach the kubelet's port",
