@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Reads an object's versions, or the list of changed objects, in one pass with bounded memory. */
@@ -31,6 +32,9 @@ record HistoryReader(ChangeHistory history, Permissions permissions) {
 
     /** These change all the time, so a list has them only if it names their kind. */
     private static final Set<String> NOISE = Set.of("events", "leases.coordination.k8s.io");
+
+    /** Every join and upgrade runs checks, and each deletes its temporary namespace. */
+    private static final Pattern CHECK_NAMESPACE = Pattern.compile("trireme-check-[0-9a-f]{8}");
 
     /** A change with the entry that it replaced. */
     private record Step(Optional<KeyValue> before, ChangeHistory.Change change) {
@@ -240,9 +244,10 @@ record HistoryReader(ChangeHistory history, Permissions permissions) {
     }
 
     private static boolean isListed(ObjectId object, String namespace) {
+        String own = object.is("namespaces") ? object.name() : object.namespace();
         return !NOISE.contains(object.resource().toString())
                 && (namespace.isEmpty()
-                        || namespace.equals(
-                                object.is("namespaces") ? object.name() : object.namespace()));
+                        ? !CHECK_NAMESPACE.matcher(own).matches()
+                        : namespace.equals(own));
     }
 }

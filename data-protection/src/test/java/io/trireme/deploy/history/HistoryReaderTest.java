@@ -194,4 +194,22 @@ final class HistoryReaderTest {
                 """,
                 HistoryText.of(list, Instant.EPOCH, ZoneOffset.UTC));
     }
+
+    @Test
+    void namespacesOfChecksAreListedOnlyByName() throws IOException {
+        String check = "trireme-check-0123abcd";
+        history.put("core/namespaces/" + check, "{}");
+        history.put("core/pods/" + check + "/probe", "{}");
+        history.put("core/pods/trireme-check-mine/web", "{}");
+
+        assertEquals(List.of("web"), listedNames(""));
+        assertEquals(List.of(check, "probe"), listedNames(check));
+    }
+
+    private List<String> listedNames(String namespace) throws IOException {
+        var query = new HistoryQuery("", namespace, "", Instant.EPOCH, false, false, 10);
+        return reader.list(Optional.empty(), query).items().stream()
+                .map(ChangeList.Item::name)
+                .toList();
+    }
 }
