@@ -211,6 +211,10 @@ public final class InitCommand implements Callable<Integer> {
                             "\nCopy "
                                     + MachineFiles.SYSTEM.recoveryKey()
                                     + " to a safe place off this machine: a restore from the backups needs it.");
+                    if (restore.isPresent() && !source.isDrill()) {
+                        run.result(
+                                "\nJoin the old cluster's other machines again, or delete their Nodes. A surviving server must first run `trireme leave --force`, with --delete-cluster if it was the only server.");
+                    }
                     addons.submit(MachineFiles.SYSTEM.serverConfig(), run::result);
                     return new Report(
                             own.name(),

@@ -56,8 +56,7 @@ public final class MachineCheck {
                 Membership.discovery(
                         server, Endpoint.adminTls(server.pkiDir()), StatusReader.TIMEOUT);
         try (var reader = StatusReader.of(servers, StatusReader.TIMEOUT)) {
-            Diagnosis diagnosis = Diagnosis.afterStart(reader);
-            machine.result("\n" + diagnosis.problemText() + diagnosis.summary());
+            machine.result("\n" + Diagnosis.afterStart(reader).textAfterInstall());
         }
     }
 

@@ -120,7 +120,8 @@ public record Availability(JsonNode cluster, List<Problem> problems) {
         return Optional.of(cluster.at(pointer)).filter(JsonNode::isNumber).map(JsonNode::asInt);
     }
 
-    private Optional<String> next() {
+    /** What the next HA level needs. */
+    Optional<String> next() {
         return Optional.of(cluster.at("/level/next"))
                 .filter(JsonNode::isString)
                 .map(JsonNode::asString);

@@ -150,6 +150,17 @@ public record Diagnosis(ClusterStatus status, List<Problem> problems) {
         return text.toString();
     }
 
+    /**
+     * The end of {@code init} and {@code join}. It has no commands for nodes that are not Ready,
+     * because those may be joining now, or have to join again after a restore.
+     */
+    public String textAfterInstall() {
+        return map(one -> one.id().equals("node-not-ready") ? one.withCommand("") : one)
+                        .problemText()
+                + summary()
+                + status.availability().next().map(needs -> "\n" + needs).orElse("");
+    }
+
     /** The document of {@code status -o json}. */
     public ObjectNode toJson(Instant now, List<LocalNodeStatus> nodes) {
         ObjectNode root =

@@ -88,7 +88,8 @@ record NodeCounts(int total, int ready, int real, int realReady, List<Problem> p
                         () ->
                                 Problem.error(
                                                 "node-not-ready",
-                                                subject + ": its agent does not report",
+                                                subject
+                                                        + ": its agent does not report; check that its machine is on and connected",
                                                 "sudo systemctl restart trireme-agent")
                                         .on(name(node)));
     }

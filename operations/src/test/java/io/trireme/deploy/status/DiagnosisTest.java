@@ -143,6 +143,20 @@ final class DiagnosisTest {
     }
 
     @Test
+    void installationEndsWithTheNextLevelAndNoAdviceToRestartOtherAgents() {
+        nodes =
+                NodeCounts.of(
+                        List.of(JsonMapper.shared().readTree("{\"metadata\":{\"name\":\"n\"}}")));
+
+        assertEquals(
+                """
+                node n is not Ready: its agent does not report; check that its machine is on and connected
+                Degraded: the cluster survives 1 server failure. HA level 4 of 6.
+                Level 5 needs two ready nodes that run containers, and has 0.""",
+                diagnose().textAfterInstall());
+    }
+
+    @Test
     void serverOfRelease030YieldsTheSameAnswer() {
         nodes = new NodeCounts(3, 2, 0, 0);
         feature = _ -> List.of(Problem.warning("any", "a text", ""));
