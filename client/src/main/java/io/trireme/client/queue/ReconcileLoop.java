@@ -42,30 +42,44 @@ public final class ReconcileLoop<K> implements AutoCloseable {
         this.workers = workers;
     }
 
-    /** Starts the workers; call it once. */
+    /**
+     * Starts the first worker; call it once. Each worker starts the next when it takes its first
+     * key, so a loop without work costs one thread.
+     */
     public synchronized void start() {
         if (closed || !threads.isEmpty()) {
             throw new IllegalStateException(name + " was started already");
         }
-        for (int i = 0; i < workers; i++) {
-            threads.add(RestartingThread.start(name + "-" + i, this::work));
+        startWorker(0);
+    }
+
+    /** Does nothing if that worker exists already, or would be one too many. */
+    private synchronized void startWorker(int number) {
+        if (!closed && number == threads.size() && number < workers) {
+            threads.add(RestartingThread.start(name + "-" + number, () -> work(number)));
         }
     }
 
-    private void work() throws InterruptedException {
+    synchronized int startedWorkers() {
+        return threads.size();
+    }
+
+    private void work(int number) throws InterruptedException {
         while (!closed) {
             var key = queue.take();
             if (key.isEmpty()) {
                 return;
             }
-            reconcile(key.get());
+            reconcile(key.get(), number);
             // One that the reconciler left behind: close() sets the flag first.
             boolean _ = Thread.interrupted();
         }
     }
 
-    private void reconcile(K key) throws InterruptedException {
+    private void reconcile(K key, int worker) throws InterruptedException {
         try {
+            // Inside the try block, so that a failed start still releases the key.
+            startWorker(worker + 1);
             var again = reconciler.reconcile(key);
             queue.forget(key);
             again.ifPresent(delay -> queue.addAfter(key, delay));

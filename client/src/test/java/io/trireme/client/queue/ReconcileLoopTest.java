@@ -162,6 +162,39 @@ class ReconcileLoopTest {
     }
 
     @Test
+    void blockedKeysOccupyAllWorkersAndNoMore() {
+        var release = new CountDownLatch(1);
+        var workers = ConcurrentHashMap.<Thread>newKeySet();
+        var finished = new AtomicInteger();
+        try (var loop =
+                new ReconcileLoop<String>(
+                        "test",
+                        queue,
+                        4,
+                        _ -> {
+                            workers.add(Thread.currentThread());
+                            release.await();
+                            finished.incrementAndGet();
+                            return Optional.empty();
+                        })) {
+            loop.start();
+            assertEquals(1, loop.startedWorkers());
+            queue.add("key-0");
+            await().until(() -> workers.size() == 1);
+            assertEquals(2, loop.startedWorkers());
+            for (int i = 1; i < 20; i++) {
+                queue.add("key-" + i);
+            }
+            await().until(() -> workers.size() >= 4);
+
+            release.countDown();
+
+            await().until(() -> finished.get() == 20);
+            assertEquals(4, workers.size());
+        }
+    }
+
+    @Test
     void noTwoWorkersHaveOneKey() {
         Map<String, Integer> now = new ConcurrentHashMap<>();
         var clashes = new AtomicInteger();
