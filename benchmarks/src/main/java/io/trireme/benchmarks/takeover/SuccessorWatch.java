@@ -46,9 +46,6 @@ final class SuccessorWatch implements AutoCloseable {
     private static final Duration PULSE = Duration.ofMillis(20);
     private static final Duration WATCH_LIMIT = Duration.ofMinutes(10);
 
-    /** Every generation needs a value of its own; the controller only notes this one. */
-    private static final int LIMIT_VALUES = 1000;
-
     private record Write(long revision, long atNanos) {}
 
     private final HttpTransport transport;
@@ -172,9 +169,10 @@ final class SuccessorWatch implements AutoCloseable {
 
     private void pulse() throws InterruptedException {
         for (int i = 0; ; i++) {
+            // A value that an earlier watch has left would change nothing, and cause no work.
             String patch =
                     "{\"spec\":{\"revisionHistoryLimit\":%d}}"
-                            .formatted(i / DEPLOYMENTS % LIMIT_VALUES);
+                            .formatted(System.currentTimeMillis() % Integer.MAX_VALUE);
             try {
                 client.resource(Deployment.class)
                         .patch(
