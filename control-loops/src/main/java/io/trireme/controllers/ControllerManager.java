@@ -77,6 +77,22 @@ public final class ControllerManager implements AutoCloseable {
             InstantSource clock,
             RandomGenerator random,
             MetricRegistry metrics) {
+        return open(config, client, clock, random, metrics, () -> {});
+    }
+
+    /**
+     * Like the other {@code open}.
+     *
+     * @param beforeTerm runs on the elector's thread before the controllers start; it must not
+     *     block
+     */
+    public static ControllerManager open(
+            ControllerManagerConfig config,
+            ApiClient client,
+            InstantSource clock,
+            RandomGenerator random,
+            MetricRegistry metrics,
+            Runnable beforeTerm) {
         ApiClient named = client.withUserAgent(USER_AGENT);
         var informers = new SharedInformers(named, random, metrics);
         informers.drop(Pod.class, TokenVolume::drop);
@@ -94,8 +110,12 @@ public final class ControllerManager implements AutoCloseable {
                 new Terms(
                         controllers,
                         fence -> {
+                            beforeTerm.run();
+                            var term =
+                                    ControllerTerm.begin(controllers, named, fence, clock, metrics);
+                            // Stop the warm-up last, or its exiting threads would run first.
                             rehearsal.close();
-                            return ControllerTerm.begin(controllers, named, fence, clock, metrics);
+                            return term;
                         });
         var events = ApiEventRecorder.open(named, USER_AGENT, "", clock, metrics);
         var elector =

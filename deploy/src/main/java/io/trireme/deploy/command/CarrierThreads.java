@@ -37,15 +37,27 @@ final class CarrierThreads {
         this.cores = scheduler.getParallelism();
     }
 
-    /** Lasts as long as the process. Does nothing if the operator has chosen a number. */
-    static void adaptToLoad() {
+    /**
+     * Lasts as long as the process. Does nothing if the operator has chosen a number.
+     *
+     * @return adds the spare carriers at once, for work that would be over before a check noticed
+     *     it
+     */
+    static Runnable adaptToLoad() {
         var carriers =
                 new CarrierThreads(
                         ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class));
         if (System.getProperty("jdk.virtualThreadScheduler.parallelism") == null
                 && carriers.cores < COUNT_WITH_SPARES) {
             Thread.ofPlatform().daemon().name("carrier-monitor").start(carriers::run);
+            return carriers::addSpares;
         }
+        return () -> {};
+    }
+
+    synchronized void addSpares() {
+        calmChecksLeft = CALM_CHECKS;
+        resize(COUNT_WITH_SPARES);
     }
 
     private void run() {
@@ -69,8 +81,7 @@ final class CarrierThreads {
         if (runsInTime(probe)) {
             countCalm(1);
         } else {
-            calmChecksLeft = CALM_CHECKS;
-            resize(COUNT_WITH_SPARES);
+            addSpares();
             wakeSpares(probe);
         }
     }
@@ -90,7 +101,7 @@ final class CarrierThreads {
         return false;
     }
 
-    private void countCalm(int checks) {
+    private synchronized void countCalm(int checks) {
         calmChecksLeft = Math.max(0, calmChecksLeft - checks);
         if (calmChecksLeft == 0) {
             resize(cores);

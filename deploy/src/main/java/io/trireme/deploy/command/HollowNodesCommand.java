@@ -78,7 +78,7 @@ public final class HollowNodesCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        CarrierThreads.adaptToLoad();
+        var _ = CarrierThreads.adaptToLoad();
         var metrics = new MetricRegistry();
         Deque<AutoCloseable> opened = new ArrayDeque<>();
         var spread = ServerSpread.awaitReady(servers, tls(names.getFirst()));

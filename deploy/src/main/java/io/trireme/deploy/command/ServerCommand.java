@@ -90,9 +90,11 @@ public final class ServerCommand implements Callable<Integer> {
     /** Filled by picocli, so not an immutable list. */
     @Unmatched private List<String> overrides = new ArrayList<>();
 
+    private Runnable addCarriers = () -> {};
+
     @Override
     public Integer call() throws IOException, InterruptedException {
-        CarrierThreads.adaptToLoad();
+        addCarriers = CarrierThreads.adaptToLoad();
         var loaded = load();
         var config = loaded.config();
         requireResolvable("api-bind", config.apiBind());
@@ -161,6 +163,8 @@ public final class ServerCommand implements Callable<Integer> {
             return;
         }
         running.set(server);
+        // All controllers start at once, and compete with the JIT compilers for the CPU.
+        server.beforeControllersStart(addCarriers);
         SystemdNotification.sendWhen(server.ready());
         // A new cluster has no clients yet that could move to this server.
         if (restarts) {

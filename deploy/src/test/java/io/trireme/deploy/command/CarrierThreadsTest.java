@@ -1,6 +1,7 @@
 package io.trireme.deploy.command;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import jdk.management.VirtualThreadSchedulerMXBean;
 
@@ -32,6 +33,24 @@ class CarrierThreadsTest {
             checkUntil(carriers, () -> scheduler.getParallelism() == 2);
         } finally {
             done = true;
+            scheduler.setParallelism(before);
+        }
+    }
+
+    @Test
+    void sparesForAnExpectedBurstOutlastTheNextCheckAndThenLeave() throws Exception {
+        var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+        int before = scheduler.getParallelism();
+        scheduler.setParallelism(2);
+        try {
+            var carriers = new CarrierThreads(scheduler);
+
+            carriers.addSpares();
+            carriers.check();
+
+            assertEquals(8, scheduler.getParallelism());
+            checkUntil(carriers, () -> scheduler.getParallelism() == 2);
+        } finally {
             scheduler.setParallelism(before);
         }
     }

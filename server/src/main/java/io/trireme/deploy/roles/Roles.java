@@ -53,6 +53,7 @@ public final class Roles implements OwnHealth.Components, AutoCloseable {
      * @param members of the store, whose names are the servers'
      * @param ping completes when the named member responds
      * @param clients makes the client of a user
+     * @param beforeControllers runs at the start of each term of the controllers
      */
     public record Parts(
             ServerConfig server,
@@ -60,7 +61,8 @@ public final class Roles implements OwnHealth.Components, AutoCloseable {
             Members members,
             Function<String, CompletableFuture<Void>> ping,
             HealthFeed health,
-            Function<String, ApiClient> clients) {
+            Function<String, ApiClient> clients,
+            Runnable beforeControllers) {
         private ClusterKeys keys() {
             ClusterKeys keys = controllers.cluster().keys();
             return new ClusterKeys(
@@ -109,7 +111,8 @@ public final class Roles implements OwnHealth.Components, AutoCloseable {
                         parts.clients().apply(User.CONTROLLER_MANAGER_NAME),
                         clock,
                         random,
-                        metrics);
+                        metrics,
+                        parts.beforeControllers());
         try {
             var scheduler =
                     builtIn.open(

@@ -113,6 +113,7 @@ public final class Server implements AutoCloseable {
 
     private final RunnerStarter runners;
     private ApiTransport dryRuns;
+    private volatile Runnable beforeControllers = () -> {};
 
     private Server(RunnerStarter runners) {
         this.runners = runners;
@@ -365,7 +366,8 @@ public final class Server implements AutoCloseable {
                         store.members(),
                         store::ping,
                         store.healthFeed(),
-                        user -> client(api, user));
+                        user -> client(api, user),
+                        () -> beforeControllers.run());
         parts.add(
                 LateStart.when(
                         StartupReadiness.logged(api::failingChecks),
@@ -498,6 +500,11 @@ public final class Server implements AutoCloseable {
     /** Completes when the server is first ready. */
     public CompletableFuture<Void> ready() {
         return firstReady.copy();
+    }
+
+    /** Sets what runs whenever this server becomes the controllers' leader. It must not block. */
+    public void beforeControllersStart(Runnable action) {
+        beforeControllers = action;
     }
 
     /** A transport for warming up; see {@link DryRuns}. It closes with the server. */

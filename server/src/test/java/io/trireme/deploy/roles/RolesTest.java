@@ -41,8 +41,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 
-/** Counts the objects that a server's informers receive. Each is decoded once and then kept. */
 final class RolesTest {
     private static final String NAME = "counted";
     private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -53,6 +53,17 @@ final class RolesTest {
     /** The path of the watch and the kind, for each copy of an object named {@link #NAME}. */
     private final List<String> received = new CopyOnWriteArrayList<>();
 
+    private final AtomicInteger terms = new AtomicInteger();
+
+    @Test
+    void serverIsToldWhenItsControllersStart(@TempDir Path directory) throws Exception {
+        try (server;
+                var _ = open(directory)) {
+            await().atMost(LIMIT).until(() -> terms.get() > 0);
+        }
+    }
+
+    /** Each object that an informer receives is decoded once and then kept. */
     @Test
     void podIsDecodedOnceAndOfAConfigMapOnlyTheMetadata(@TempDir Path directory) throws Exception {
         try (server) {
@@ -126,7 +137,8 @@ final class RolesTest {
                                                 new LoopbackTransport(
                                                         server.handler(),
                                                         User.of(user, User.AUTHENTICATED)),
-                                                received)));
+                                                received)),
+                        terms::incrementAndGet);
         var scheduler = BuiltInScheduler.of(new SchedulerSettings(true, Optional.empty()));
         return Roles.open(parts, scheduler, clock, new Random(1), new MetricRegistry());
     }
