@@ -61,19 +61,31 @@ public final class Takeovers {
     /**
      * A checkout, and its takeovers of all rounds.
      *
-     * @param label follows each of its results
+     * @param label a suffix for its result rows
      */
     private record Build(TriremeScript script, String label, Map<Loss, List<Double>> seconds) {
         Build(TriremeScript script, String label) {
             this(script, label, new EnumMap<>(Loss.class));
         }
 
-        static Build of(String name) {
+        static Build of(String name) throws IOException {
             Path checkout = Path.of(name).toAbsolutePath();
-            if (!Files.isDirectory(checkout.resolve("deploy/target/dist"))) {
-                throw new BadArgumentException("against=" + name + " is not a built checkout");
+            if (!hasCurrentAotCache(checkout.resolve("deploy/target/dist"))) {
+                throw new BadArgumentException(
+                        "against=%s has no build with a current AOT cache; run `./trireme build` there"
+                                .formatted(name));
             }
             return new Build(new TriremeScript(checkout.resolve("trireme")), " in " + name);
+        }
+
+        private static boolean hasCurrentAotCache(Path distribution) throws IOException {
+            long created = distribution.resolve("aot/server.aot").toFile().lastModified();
+            if (created == 0) {
+                return false;
+            }
+            try (var jars = Files.list(distribution.resolve("lib"))) {
+                return jars.allMatch(jar -> jar.toFile().lastModified() <= created);
+            }
         }
 
         void add(Loss loss, double time) {
