@@ -151,11 +151,14 @@ public record Diagnosis(ClusterStatus status, List<Problem> problems) {
     }
 
     /**
-     * The end of {@code init} and {@code join}. It has no commands for nodes that are not Ready,
-     * because those may be joining now, or have to join again after a restore.
+     * The end of {@code init} and {@code join}. It does not advise restarting a silent agent, whose
+     * machine may be joining now, or may have to join again after a restore.
      */
     public String textAfterInstall() {
-        return map(one -> one.id().equals("node-not-ready") ? one.withCommand("") : one)
+        return map(one ->
+                                one.command().equals(NodeCounts.RESTART_AGENT)
+                                        ? one.withCommand("")
+                                        : one)
                         .problemText()
                 + summary()
                 + status.availability().next().map(needs -> "\n" + needs).orElse("");

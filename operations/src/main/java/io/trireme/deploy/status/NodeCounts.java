@@ -22,6 +22,8 @@ import java.util.Optional;
  * @param problems name the first of these nodes, with the cause
  */
 record NodeCounts(int total, int ready, int real, int realReady, List<Problem> problems) {
+    static final String RESTART_AGENT = "sudo systemctl restart trireme-agent";
+
     private static final int NAMED_MAX = 5;
     private static final int MESSAGE_CHARS_MAX = 300;
 
@@ -90,7 +92,7 @@ record NodeCounts(int total, int ready, int real, int realReady, List<Problem> p
                                                 "node-not-ready",
                                                 subject
                                                         + ": its agent does not report; check that its machine is on and connected",
-                                                "sudo systemctl restart trireme-agent")
+                                                RESTART_AGENT)
                                         .on(name(node)));
     }
 
