@@ -81,10 +81,10 @@ public final class ControllerManager implements AutoCloseable {
     }
 
     /**
-     * Like the other {@code open}.
+     * Starts the caches and joins the election, with an action for the start of each term.
      *
-     * @param beforeTerm runs on the elector's thread before the controllers start; it must not
-     *     block
+     * @param beforeTerm runs on the elector's thread before the controllers start, and must not
+     *     block. If it throws, the manager releases the Lease.
      */
     public static ControllerManager open(
             ControllerManagerConfig config,

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * The number of carrier threads of a server, or of hollow nodes. It is the number of cores, since
  * further carriers only wake each other. But virtual threads are not preempted, and keep their
  * carriers in native calls, file I/O and class loading. While that makes others wait, spare
- * carriers let the kernel share the time.
+ * carriers let the kernel share the time. They are also added for the start of the controllers.
  */
 final class CarrierThreads {
     private static final int COUNT_WITH_SPARES = 8;
@@ -30,6 +30,8 @@ final class CarrierThreads {
 
     private final VirtualThreadSchedulerMXBean scheduler;
     private final int cores;
+
+    /** Guarded by this. */
     private int calmChecksLeft;
 
     CarrierThreads(VirtualThreadSchedulerMXBean scheduler) {
@@ -40,8 +42,8 @@ final class CarrierThreads {
     /**
      * Lasts as long as the process. Does nothing if the operator has chosen a number.
      *
-     * @return adds the spare carriers at once, for work that would be over before a check noticed
-     *     it
+     * @return an action that adds the spare carriers at once, for work that would be over before a
+     *     check noticed it
      */
     static Runnable adaptToLoad() {
         var carriers =

@@ -28,7 +28,8 @@ import java.util.concurrent.Callable;
         name = "history",
         description = {
             "Shows an object's versions, or what changed or was deleted.",
-            "Each version has its time, field manager and diff. Without a name, it lists objects."
+            "Each version has its time, field manager and diff. Without a name, it lists objects.",
+            "Unless you ask for them, a list leaves out Events, Leases and the namespaces of `trireme check`."
         },
         mixinStandardHelpOptions = true)
 public final class HistoryCommand implements Callable<Integer> {

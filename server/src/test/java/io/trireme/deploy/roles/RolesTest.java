@@ -56,7 +56,7 @@ final class RolesTest {
     private final AtomicInteger terms = new AtomicInteger();
 
     @Test
-    void serverIsToldWhenItsControllersStart(@TempDir Path directory) throws Exception {
+    void hookRunsWhenControllersStart(@TempDir Path directory) throws Exception {
         try (server;
                 var _ = open(directory)) {
             await().atMost(LIMIT).until(() -> terms.get() > 0);
