@@ -10,6 +10,8 @@ import io.trireme.api.codec.Json;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import tools.jackson.databind.node.ObjectNode;
 
@@ -163,6 +165,22 @@ final class AdmissionWebhooksTest {
                 "Internal error occurred: failed calling webhook \"w.example.com\": received invalid"
                         + " webhook response: validating webhook may not return response.patch",
                 failed.text("/message"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Mutating, Fail, closed", "Validating, Fail, closed", "Validating, Ignore, open"})
+    void failedCallIsLoggedWithItsConfiguration(String sort, String policy, String failing)
+            throws Exception {
+        register(sort, "configmaps", ", \"failurePolicy\": \"%s\"".formatted(policy));
+        response = "{\"allowed\": true, \"patchType\": \"JSONPatch\"}";
+
+        try (var log = new CapturedLog()) {
+            assertEquals(failing.equals("open") ? 201 : 500, create("a").status());
+
+            log.requireLine(
+                    "webhook call failed; failing %s [webhook=\"w.example.com\", configuration=\"w\", reason="
+                            .formatted(failing));
+        }
     }
 
     @Test

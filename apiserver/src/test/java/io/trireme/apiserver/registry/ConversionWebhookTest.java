@@ -211,6 +211,19 @@ final class ConversionWebhookTest {
     }
 
     @Test
+    void failedCallIsLoggedWithItsKind() throws Exception {
+        define(DEAD);
+        create("a");
+
+        try (var log = new CapturedLog()) {
+            assertEquals(500, registry.get(V2 + "/a").status());
+
+            log.requireLine(
+                    "conversion webhook call failed [kind=\"shop.example.com/v1, Kind=Widget\", reason=");
+        }
+    }
+
+    @Test
     void answersThatAreNoAnswersAreToldInKubernetesWords() throws Exception {
         define(webhook.byUrl());
         create("a");

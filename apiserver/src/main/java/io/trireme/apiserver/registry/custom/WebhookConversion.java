@@ -10,6 +10,9 @@ import io.trireme.apiserver.upstream.WebhookAddress;
 import io.trireme.apiserver.upstream.WebhookCalls;
 import io.trireme.apiserver.upstream.WebhookException;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -23,6 +26,7 @@ import java.util.function.Supplier;
  * together, so that a list of 500 costs one call, where upstream makes 500.
  */
 final class WebhookConversion implements VersionConverter {
+    private static final Logger LOG = LoggerFactory.getLogger(WebhookConversion.class);
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
     /** Whatever is met first ends a batch. */
@@ -81,6 +85,10 @@ final class WebhookConversion implements VersionConverter {
         } catch (ConversionException e) {
             throw failed(originals.getFirst(), e.getMessage());
         } catch (WebhookException e) {
+            LOG.atWarn()
+                    .addKeyValue("kind", ConversionReview.kindOf(originals.getFirst()))
+                    .addKeyValue("reason", e.getMessage())
+                    .log("conversion webhook call failed");
             throw failed(originals.getFirst(), "failed: " + e.getMessage());
         } catch (InterruptedException e) {
             // Nobody waits any more; the request ends where it next waits.

@@ -242,7 +242,13 @@ public final class AdmissionWebhooks implements Reviewer, AutoCloseable {
 
     /** Continues after a failed call, or throws if the failure policy is Fail. */
     private static void failOpen(Webhook webhook, WebhookException failure, WebhookAudit audit) {
+        var line =
+                log.atWarn()
+                        .addKeyValue("webhook", webhook.name())
+                        .addKeyValue("configuration", webhook.configuration())
+                        .addKeyValue("reason", failure.getMessage());
         if (!webhook.mayFail()) {
+            line.log("webhook call failed; failing closed");
             throw internal(
                     "failed calling webhook "
                             + GoText.quoted(webhook.name())
@@ -250,10 +256,7 @@ public final class AdmissionWebhooks implements Reviewer, AutoCloseable {
                             + failure.getMessage());
         }
         audit.failedOpen();
-        log.atWarn()
-                .addKeyValue("webhook", webhook.name())
-                .addKeyValue("reason", failure.getMessage())
-                .log("webhook call failed; failing open");
+        line.log("webhook call failed; failing open");
     }
 
     private static void requireAllowed(Webhook webhook, Answer answer) {
