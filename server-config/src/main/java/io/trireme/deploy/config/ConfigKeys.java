@@ -1,6 +1,7 @@
 package io.trireme.deploy.config;
 
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -180,10 +181,34 @@ public final class ConfigKeys {
         }
     }
 
-    /** For a flag of kube-apiserver that has another form here: a clause with its separator. */
+    /**
+     * For a misspelled key, or a flag of kube-apiserver that has another form here: a clause with
+     * its separator.
+     */
     static String hintFor(String unknownKey) {
-        return unknownKey.startsWith("oidc-")
-                ? "OIDC issuers belong in the file that authentication-config names (docs/concepts/security.md); "
-                : "";
+        if (unknownKey.startsWith("oidc-")) {
+            return "OIDC issuers belong in the file that authentication-config names (docs/concepts/security.md); ";
+        }
+        return KEYS.keySet().stream()
+                .filter(key -> differingSpan(key, unknownKey) <= 2)
+                .min(Comparator.comparingInt(key -> differingSpan(key, unknownKey)))
+                .map(key -> "the most similar key is " + key + "; ")
+                .orElse("");
+    }
+
+    /** How many characters of the longer text lie between the common prefix and suffix. */
+    private static int differingSpan(String one, String other) {
+        int shorter = Math.min(one.length(), other.length());
+        int prefix = 0;
+        while (prefix < shorter && one.charAt(prefix) == other.charAt(prefix)) {
+            prefix++;
+        }
+        int suffix = 0;
+        while (prefix + suffix < shorter
+                && one.charAt(one.length() - 1 - suffix)
+                        == other.charAt(other.length() - 1 - suffix)) {
+            suffix++;
+        }
+        return Math.max(one.length(), other.length()) - prefix - suffix;
     }
 }

@@ -14,6 +14,8 @@ import io.trireme.serving.ClientLimits;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -158,6 +160,21 @@ final class ServerConfigTest {
     @Test
     void unknownKeyIsNamed() {
         assertTrue(refusal(GOOD + "lease-lenght: 5s\n").contains("unknown key lease-lenght"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "backup-intervall, the most similar key is backup-interval;",
+        "backup-interavl, the most similar key is backup-interval;",
+        "backup_interval, the most similar key is backup-interval;",
+        "ackup-interval, the most similar key is backup-interval;",
+        "node-cidr-mask-size-ip6, the most similar key is node-cidr-mask-size-ipv6;",
+        "colour, known keys are"
+    })
+    void misspelledKeyGetsASuggestion(String key, String advice) {
+        String message = refusal(GOOD + key + ": 1\n");
+
+        assertTrue(message.contains("unknown key " + key + "; " + advice), message);
     }
 
     @Test
