@@ -74,6 +74,7 @@ add_manual() {
   local tree=$1 pom module
   mkdir "$tree/docs"
   cp -r "$root"/docs/. "$tree/docs/"
+  sed -i -E 's,\]\(\.\./\.\./deploy/(three-nodes|examples)/,](../../share/examples/,g' "$tree"/docs/*/*.md
   # The manual links to the modules' READMEs.
   for pom in "$root"/*/pom.xml; do
     module=$(basename "${pom%/*}")
