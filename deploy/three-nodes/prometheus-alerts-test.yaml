@@ -243,8 +243,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: kubelet, node: bad, metrics_path: /metrics, severity: ticket}
             exp_annotations:
-              summary: "The agent of bad cannot be scraped. Check the machine and its service trireme-agent."
-              runbook: /opt/trireme/docs/runbooks/status.md#node-not-ready
+              summary: "The agent of bad cannot be scraped. Check the machine, its service trireme-agent and its port 10250."
+              runbook: /opt/trireme/docs/runbooks/alerts.md#triremeagentdown
   - interval: 1m
     input_series:
       - {series: 'container_memory_working_set_bytes{job="kubelet",node="bad",id="/"}', values: 95x30}

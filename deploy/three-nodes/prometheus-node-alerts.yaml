@@ -7,8 +7,8 @@ groups:
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary: "The agent of {{ $labels.node }} cannot be scraped. Check the machine and its service trireme-agent."
-          runbook: /opt/trireme/docs/runbooks/status.md#node-not-ready
+          summary: "The agent of {{ $labels.node }} cannot be scraped. Check the machine, its service trireme-agent and its port 10250."
+          runbook: /opt/trireme/docs/runbooks/alerts.md#triremeagentdown
       - alert: TriremeNodeMemoryNearlyFull
         expr: container_memory_working_set_bytes{id="/"} / on (node) machine_memory_bytes > 0.9
         for: 10m
