@@ -184,6 +184,19 @@ final class AdmissionWebhooksTest {
     }
 
     @Test
+    void patchThatCannotBeAppliedIsLogged() throws Exception {
+        register(MUTATING, "configmaps", "");
+        patchWith("[{\"op\": \"remove\", \"path\": \"/missing\"}]");
+
+        try (var log = new CapturedLog()) {
+            assertEquals(500, create("a").status());
+
+            log.requireLine(
+                    "webhook call failed; failing closed [webhook=\"w.example.com\", configuration=\"w\", reason=\"its patch cannot be applied\"]");
+        }
+    }
+
+    @Test
     void conditionsSpareTheCall() throws Exception {
         register(
                 VALIDATING,

@@ -211,15 +211,25 @@ final class ConversionWebhookTest {
     }
 
     @Test
-    void failedCallIsLoggedWithItsKind() throws Exception {
-        define(DEAD);
+    void failureIsLoggedWithItsKindInOneShortLine() throws Exception {
+        define(webhook.byUrl());
         create("a");
+        webhook.spoiled =
+                answer -> {
+                    response(answer)
+                            .putObject("result")
+                            .put("status", "Failure")
+                            .put("message", "two\nlines" + "x".repeat(9000));
+                    return answer;
+                };
 
         try (var log = new CapturedLog()) {
             assertEquals(500, registry.get(V2 + "/a").status());
 
             log.requireLine(
-                    "conversion webhook call failed [kind=\"shop.example.com/v1, Kind=Widget\", reason=");
+                    "conversion webhook call failed [kind=\"shop.example.com/v1, Kind=Widget\", reason=\"failed: two lines"
+                            + "x".repeat(483)
+                            + "...\"]");
         }
     }
 

@@ -85,15 +85,12 @@ final class WebhookConversion implements VersionConverter {
         } catch (ConversionException e) {
             throw failed(originals.getFirst(), e.getMessage());
         } catch (WebhookException e) {
-            LOG.atWarn()
-                    .addKeyValue("kind", ConversionReview.kindOf(originals.getFirst()))
-                    .addKeyValue("reason", e.getMessage())
-                    .log("conversion webhook call failed");
             throw failed(originals.getFirst(), "failed: " + e.getMessage());
         } catch (InterruptedException e) {
             // Nobody waits any more; the request ends where it next waits.
             Thread.currentThread().interrupt();
-            throw failed(originals.getFirst(), "failed: context canceled");
+            throw Failures.conversion(
+                    ConversionReview.kindOf(originals.getFirst()), "failed: context canceled");
         }
     }
 
@@ -107,6 +104,11 @@ final class WebhookConversion implements VersionConverter {
     }
 
     private static ApiStatusException failed(ObjectNode object, String why) {
-        return Failures.conversion(ConversionReview.kindOf(object), why);
+        String kind = ConversionReview.kindOf(object);
+        LOG.atWarn()
+                .addKeyValue("kind", kind)
+                .addKeyValue("reason", WebhookException.forLog(why))
+                .log("conversion webhook call failed");
+        return Failures.conversion(kind, why);
     }
 }

@@ -22,6 +22,7 @@ import io.trireme.apiserver.upstream.WebhookException;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 import tools.jackson.databind.JsonNode;
 
@@ -40,6 +41,7 @@ import java.util.function.Supplier;
  */
 public final class AdmissionWebhooks implements Reviewer, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AdmissionWebhooks.class);
+    private static final String FAILING_CLOSED = "webhook call failed; failing closed";
 
     /** Webhooks never see this group, so a broken one can always be removed. */
     private static final String GROUP = "admissionregistration.k8s.io";
@@ -120,6 +122,8 @@ public final class AdmissionWebhooks implements Reviewer, AutoCloseable {
     private static boolean applyPatch(Webhook webhook, SeenWrite write, JsonNode patch) {
         String name = GoText.quoted(webhook.name());
         if (write.object().isEmpty()) {
+            warning(webhook, "it sent a patch for an operation without an object")
+                    .log(FAILING_CLOSED);
             throw internal(
                     "admission webhook "
                             + name
@@ -137,6 +141,8 @@ public final class AdmissionWebhooks implements Reviewer, AutoCloseable {
         } catch (ApiStatusException e) {
             problem = e.status().message();
         }
+        // The problem may quote the object, which can be a Secret.
+        warning(webhook, "its patch cannot be applied").log(FAILING_CLOSED);
         throw internal("the patch of webhook " + name + " cannot be applied: " + problem);
     }
 
@@ -242,13 +248,8 @@ public final class AdmissionWebhooks implements Reviewer, AutoCloseable {
 
     /** Continues after a failed call, or throws if the failure policy is Fail. */
     private static void failOpen(Webhook webhook, WebhookException failure, WebhookAudit audit) {
-        var line =
-                log.atWarn()
-                        .addKeyValue("webhook", webhook.name())
-                        .addKeyValue("configuration", webhook.configuration())
-                        .addKeyValue("reason", failure.getMessage());
         if (!webhook.mayFail()) {
-            line.log("webhook call failed; failing closed");
+            warning(webhook, failure.getMessage()).log(FAILING_CLOSED);
             throw internal(
                     "failed calling webhook "
                             + GoText.quoted(webhook.name())
@@ -256,7 +257,14 @@ public final class AdmissionWebhooks implements Reviewer, AutoCloseable {
                             + failure.getMessage());
         }
         audit.failedOpen();
-        line.log("webhook call failed; failing open");
+        warning(webhook, failure.getMessage()).log("webhook call failed; failing open");
+    }
+
+    private static LoggingEventBuilder warning(Webhook webhook, String reason) {
+        return log.atWarn()
+                .addKeyValue("webhook", webhook.name())
+                .addKeyValue("configuration", webhook.configuration())
+                .addKeyValue("reason", WebhookException.forLog(reason));
     }
 
     private static void requireAllowed(Webhook webhook, Answer answer) {
