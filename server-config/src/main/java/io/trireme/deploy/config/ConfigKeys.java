@@ -192,7 +192,7 @@ public final class ConfigKeys {
         return KEYS.keySet().stream()
                 .filter(key -> differingSpan(key, unknownKey) <= 2)
                 .min(Comparator.comparingInt(key -> differingSpan(key, unknownKey)))
-                .map(key -> "the most similar key is " + key + "; ")
+                .map(key -> "%s resembles the key %s; ".formatted(unknownKey, key))
                 .orElse("");
     }
 

@@ -164,11 +164,11 @@ final class ServerConfigTest {
 
     @ParameterizedTest
     @CsvSource({
-        "backup-intervall, the most similar key is backup-interval;",
-        "backup-interavl, the most similar key is backup-interval;",
-        "backup_interval, the most similar key is backup-interval;",
-        "ackup-interval, the most similar key is backup-interval;",
-        "node-cidr-mask-size-ip6, the most similar key is node-cidr-mask-size-ipv6;",
+        "backup-intervall, backup-intervall resembles the key backup-interval;",
+        "backup-interavl, backup-interavl resembles the key backup-interval;",
+        "backup_interval, backup_interval resembles the key backup-interval;",
+        "ackup-interval, ackup-interval resembles the key backup-interval;",
+        "node-cidr-mask-size-ip6, node-cidr-mask-size-ip6 resembles the key node-cidr-mask-size-ipv6;",
         "colour, known keys are"
     })
     void misspelledKeyGetsASuggestion(String key, String advice) {
