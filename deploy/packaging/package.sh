@@ -71,14 +71,21 @@ lay_out() {
 }
 
 add_manual() {
-  local tree=$1 pom module
+  local tree=$1 pom module page link file
   mkdir "$tree/docs"
+  install -m 644 "$root/CONTRIBUTING.md" "$tree/"
   cp -r "$root"/docs/. "$tree/docs/"
   sed -i -E 's,\]\(\.\./\.\./deploy/(three-nodes|examples)/,](../../share/examples/,g' "$tree"/docs/*/*.md
   # The manual links to the modules' READMEs.
   for pom in "$root"/*/pom.xml; do
     module=$(basename "${pom%/*}")
     install -D -m 644 "$root/$module/README.md" "$tree/$module/README.md"
+  done
+  # It also links to a few source files, which specify formats and defaults.
+  grep -roE --include='*.md' '\]\([^)#: ]+[)#]' "$tree/docs" "$tree"/*/README.md | while IFS= read -r link; do
+    page=${link%%:](*} link=${link#*:](}
+    file=$(realpath -ms --relative-to="$tree" "${page%/*}/${link%?}")
+    [ -e "$tree/$file" ] || install -D -m 644 "$root/$file" "$tree/$file"
   done
   run_class PackageFiles "$tree/share"
 }
