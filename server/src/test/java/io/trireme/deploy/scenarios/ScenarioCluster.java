@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.codahale.metrics.MetricRegistry;
 
+import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.TaintBuilder;
@@ -174,6 +175,16 @@ final class ScenarioCluster implements AutoCloseable {
                         () ->
                                 nodes.list("", ListOptions.ALL).items().stream()
                                         .allMatch(ScenarioCluster::isReady));
+        // The recorded cluster had these Events before each scenario began.
+        Awaitility.await()
+                .atMost(START_MAX)
+                .until(() -> registrations() == nodes.list("", ListOptions.ALL).items().size());
+    }
+
+    private long registrations() throws InterruptedException {
+        return admin().resource(Event.class).list("", ListOptions.ALL).items().stream()
+                .filter(event -> event.getReason().equals("RegisteredNode"))
+                .count();
     }
 
     private static boolean isReady(Node node) {
