@@ -12,6 +12,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * A server with a damaged log is killed after each stage of its repair, and needs no administrator.
@@ -39,6 +40,38 @@ final class SelfRepairSimulationTest {
                 fail(life.save());
             }
         }
+    }
+
+    @Test
+    void missingDiskMayReturnAtAnyStageOfTheRepair() throws IOException {
+        List<String> trace = withMissingDisk(15_000).trace();
+        long began = times(trace, "step disk-missing runs").getFirst();
+        List<Long> stages = times(trace, "changes the members to|set the store data aside");
+        assertTrue(stages.size() >= 4, trace::toString);
+
+        for (long stage : stages) {
+            for (long delay : List.of(1L, 20L)) {
+                Life life = withMissingDisk(stage + delay - began);
+                if (life.failed()) {
+                    fail(life.save());
+                }
+            }
+        }
+    }
+
+    /** A fault lasts half of its planned length. */
+    private static Life withMissingDisk(long millis) {
+        return Life.of(
+                PlanText.parse(
+                        "servers 3\nround\ndisk-missing on=2 for=%dms variant=0"
+                                .formatted(2 * millis)));
+    }
+
+    private static List<Long> times(List<String> trace, String event) {
+        return trace.stream()
+                .filter(Pattern.compile(event).asPredicate())
+                .map(line -> Long.parseLong(line.substring(0, line.indexOf(' '))))
+                .toList();
     }
 
     @Test

@@ -63,14 +63,21 @@ public final class RepairSteps {
                             leader.findSilence(config.self())
                                     .filter(time -> !listed || time.compareTo(silence) <= 0)
                                     .isPresent();
-                    RepairPlan plan =
-                            RepairPlan.leave(
-                                    view,
-                                    config.self(),
-                                    heard,
-                                    begun.filter(repair -> isUndisturbed(repair, leader))
-                                            .isPresent());
-                    if (!(plan instanceof RepairPlan.Change(var others))) {
+                    Optional<Members.Member> own =
+                            view.find(config.self())
+                                    .map(one -> withOwnRole(one, storedMembers(), leader.changes()))
+                                    .or(
+                                            () ->
+                                                    findRemovedByRepair(
+                                                            config.self(),
+                                                            storedMembers(),
+                                                            leader.changes()));
+                    boolean ownRemoval =
+                            begun.map(repair -> isUndisturbed(repair, leader))
+                                    .orElse(own.isPresent());
+                    RepairPlan plan = RepairPlan.leave(view, config.self(), heard, ownRemoval);
+                    boolean unrecorded = plan instanceof RepairPlan.Reached && begun.isEmpty();
+                    if (!(plan instanceof RepairPlan.Change) && !unrecorded) {
                         return plan;
                     }
                     try {
@@ -82,20 +89,12 @@ public final class RepairSteps {
                                     begun.map(RepairRecord::stage)
                                             .orElse(RepairRecord.Stage.REMOVING),
                                     begun.map(RepairRecord::started).orElse(now),
-                                    begun.map(RepairRecord::member)
-                                            .or(
-                                                    () ->
-                                                            view.find(config.self())
-                                                                    .map(
-                                                                            own ->
-                                                                                    withOwnRole(
-                                                                                            own,
-                                                                                            storedMembers(),
-                                                                                            leader
-                                                                                                    .changes())))
-                                            .orElseThrow(),
+                                    begun.map(RepairRecord::member).or(() -> own).orElseThrow(),
                                     leader.changes() % RepairPlan.CHANGE_STEP,
-                                    others.stream().map(Members.Member::address).toList())
+                                    view.members().stream()
+                                            .filter(one -> !one.id().equals(config.self()))
+                                            .map(Members.Member::address)
+                                            .toList())
                             .write(folder);
                     return plan;
                 });
@@ -138,6 +137,19 @@ public final class RepairSteps {
                         .anyMatch(one -> one.id().equals(listed.id()) && !one.learner());
         return new Members.Member(
                 listed.id(), listed.address(), listed.clientUrl(), listed.learner() && !voter);
+    }
+
+    /**
+     * Returns a member that the leader does not list, if the only change since its stored members
+     * was a repair's. A repair removes only its own member.
+     */
+    static Optional<Members.Member> findRemovedByRepair(
+            String self, List<RaftPeer> stored, int changes) {
+        return stored.stream()
+                .filter(peer -> changes - peer.getPriority() == RepairPlan.CHANGE_STEP)
+                .map(StoredPeers::member)
+                .filter(one -> one.id().equals(self))
+                .findFirst();
     }
 
     private List<RaftPeer> storedMembers() {

@@ -68,6 +68,11 @@ public final class StartCheck {
             }
             try {
                 requireSameCluster(leader.get());
+                if (hasUnfinishedRepair(leader.get(), stored)) {
+                    return Optional.of(
+                            "a self-repair of member %s began in another data directory since %s was last used"
+                                    .formatted(self, folder));
+                }
                 if (leader.get().find(self).isEmpty()) {
                     // The member learns of its removal when it runs.
                     return Optional.empty();
@@ -96,6 +101,19 @@ public final class StartCheck {
                     "the other servers have formed a new cluster, and %s may hold the last copy of the old one; to continue with this data, stop them and run `trireme recover` here; to continue with theirs, run `trireme leave --force` here and join again"
                             .formatted(folder));
         }
+    }
+
+    /** A repair loses its record if the missing disk that caused it is mounted again. */
+    private boolean hasUnfinishedRepair(RemoteGroup.Leader leader, List<RaftPeer> stored) {
+        return leader.find(self)
+                .map(
+                        listed ->
+                                !RepairSteps.withOwnRole(listed, stored, leader.changes())
+                                        .equals(listed))
+                .orElseGet(
+                        () ->
+                                RepairSteps.findRemovedByRepair(self, stored, leader.changes())
+                                        .isPresent());
     }
 
     private Optional<String> findUnknownDirectory(RemoteGroup.Leader leader, Enrollment enrollment)

@@ -84,4 +84,17 @@ class RepairPlanTest {
                         learner, List.of(StoredPeers.peer(learner, 3)), afterRepair));
         assertEquals(learner, RepairSteps.withOwnRole(learner, List.of(), afterRepair));
     }
+
+    @Test
+    void unlistedMemberWasRemovedByItsRepairOnlyIfThatIsTheOnlyChange() {
+        var self = member("c", false);
+        var stored = List.of(StoredPeers.peer(member("a", false), 3), StoredPeers.peer(self, 3));
+        int step = RepairPlan.CHANGE_STEP;
+
+        assertEquals(Optional.of(self), RepairSteps.findRemovedByRepair("c", stored, 3 + step));
+        for (int changes : List.of(3, 4, 4 + step, 3 + 3 * step)) {
+            assertEquals(Optional.empty(), RepairSteps.findRemovedByRepair("c", stored, changes));
+        }
+        assertEquals(Optional.empty(), RepairSteps.findRemovedByRepair("d", stored, 3 + step));
+    }
 }
