@@ -36,7 +36,16 @@ record Candidate(String directory, ArchiveUrl url, Optional<Origin> origin, Cata
     /** An archive that was written after this one began belongs to a cluster that lived on. */
     private boolean succeeds(Candidate other) {
         return origin.map(own -> own.predecessors().get(other.directory))
-                .filter(last -> other.catalog.lastRevision() <= last)
+                        .filter(last -> other.catalog.lastRevision() <= last)
+                        .isPresent()
+                || (other.catalog.findEnd().isEmpty() && beganAfter(other));
+    }
+
+    /**
+     * An archive without a full backup has nothing to compare, so its successor may not name it.
+     */
+    private boolean beganAfter(Candidate other) {
+        return origin.flatMap(own -> other.origin.filter(one -> one.time().isBefore(own.time())))
                 .isPresent();
     }
 

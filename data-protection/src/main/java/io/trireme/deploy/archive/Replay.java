@@ -285,10 +285,15 @@ public final class Replay {
         }
         var options = new ArrayList<String>();
         for (ArchiveTimes.Period period : periods) {
-            options.add(
-                    "--to-revision "
-                            + revisionAt(time, period)
-                            + (period.doubtful() ? " (by the clock that seems wrong)" : ""));
+            String clock = period.doubtful() ? " (by the clock that seems wrong)" : "";
+            try {
+                options.add("--to-revision " + revisionAt(time, period) + clock);
+            } catch (ConfigException e) {
+                // The operator may want another option, such as one that the given key opens.
+                options.add(
+                        "an unknown revision after %d%s [%s]"
+                                .formatted(period.after(), clock, e.getMessage()));
+            }
         }
         throw new ConfigException(
                 "%s cannot be placed, because a server's clock was set back. Changes have that time at %s. `trireme history` shows the revision of each change"

@@ -19,6 +19,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -103,6 +105,10 @@ record UploaderClaim(String clusterId, String directory, Optional<Origin> origin
      */
     private static List<Former> formerArchives(ArchiveUrl url, Continuity continuity)
             throws IOException {
+        // An unmounted directory would seem to have none.
+        if (url instanceof ArchiveUrl.Directory(Path path) && !Files.isDirectory(path)) {
+            throw new IOException("there is no directory " + path);
+        }
         var found = new ArrayList<Former>();
         try (var parent = Storage.open(url)) {
             for (String name :

@@ -113,6 +113,54 @@ final class ForkTest {
     }
 
     @Test
+    void revertToBeforeTheFirstUploadIsReportedAfterAnOutageOfTheDirectory()
+            throws IOException, InterruptedException {
+        Store snapshot;
+        try (var server = site.server("a", store)) {
+            server.put("/k", "common");
+            snapshot = store.snapshot();
+            TestSite.upload(server.start(), "abandoned");
+        }
+
+        try (var server = site.server("b", snapshot)) {
+            Path away = Files.move(site.directory(), site.root().resolve("away"));
+            server.start();
+            TestArchive.await(() -> server.warnings().contains("there is no directory"));
+            Files.move(away, site.directory());
+            TestSite.upload(server, "acknowledged");
+
+            TestSite.assertContains("the off-site archive is a new one", server.warnings());
+        }
+    }
+
+    @Test
+    void archiveWithoutAFullBackupIsSucceededOnlyByLaterOnes()
+            throws IOException, InterruptedException {
+        abandonBeforeTheFirstFullBackup("earlier");
+        try (var server = site.server("a", store).start()) {
+            TestSite.upload(server, "complete");
+            assertEquals("complete", site.restore(TestSite.LATEST, server.key()));
+
+            abandonBeforeTheFirstFullBackup("later");
+            TestSite.assertContains(
+                    "none succeeds all others", site.refusal(TestSite.LATEST, server.key()));
+        }
+    }
+
+    private void abandonBeforeTheFirstFullBackup(String name)
+            throws IOException, InterruptedException {
+        var other = new TestSite(site.root().resolve(name));
+        try (var server = other.server("a", new InMemoryStore()).start()) {
+            TestSite.upload(server, name);
+        }
+        Path directory = TestArchive.files(other.directory(), "trireme-").getFirst();
+        copyNew(
+                directory,
+                site.directory().resolve(directory.getFileName()),
+                "origin|key-|secrets-|link-");
+    }
+
+    @Test
     void cloneLeavesItsOriginalsDirectoryAloneAndARestoreListsBoth()
             throws IOException, InterruptedException {
         try (var original = site.server("a", store).start()) {

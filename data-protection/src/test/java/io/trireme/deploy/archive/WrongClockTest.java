@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.store.memory.InMemoryStore;
 
 import org.junit.jupiter.api.Test;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** A clock steps, and no restore, age or expiry relies on the wrong times. */
@@ -65,6 +67,30 @@ final class WrongClockTest {
             TestSite.assertContains("cannot be placed", site.refusal(wrong, server.key()));
             TestSite.assertContains("times jump", site.refusal(meanwhile, server.key()));
             TestSite.assertContains("the clock of memory went back", server.warnings());
+        }
+    }
+
+    @Test
+    void timeThatOccurredTwiceNamesTheRevisionThatThePresentKeyOpens()
+            throws IOException, InterruptedException {
+        try (var server = site.server("a", new InMemoryStore()).start()) {
+            RecoveryKey old = server.key();
+            TestSite.upload(server, "first");
+            server.ahead = Duration.ofSeconds(50);
+            TestSite.upload(server, "ahead");
+            server.stop();
+            RecoveryKey.generate().write(server.recoveryKey());
+            server.ahead = Duration.ofSeconds(10);
+            TestSite.upload(server.start(), "set back");
+            RestoreTarget twice = writeAt(server, Duration.ofSeconds(20), "wanted");
+
+            String refusal = site.refusal(twice, server.key());
+
+            TestSite.assertContains("needs the key " + old.id(), refusal);
+            var option = Pattern.compile("and at --to-revision (\\d+)").matcher(refusal);
+            assertTrue(option.find(), refusal);
+            var revision = new RestoreTarget.AtRevision(Long.parseLong(option.group(1)));
+            assertEquals("wanted", site.restore(revision, server.key()));
         }
     }
 
