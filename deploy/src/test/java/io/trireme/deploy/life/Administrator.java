@@ -33,6 +33,7 @@ import javax.net.ssl.SSLContext;
 /** The person at the terminal, who may interrupt a command or type it twice. */
 public final class Administrator implements Feature {
     private static final Duration COMMAND_LIMIT = Duration.ofHours(1);
+    private static final Duration START_LIMIT = Duration.ofSeconds(20);
 
     private final World world;
     private final Hardware computer;
@@ -160,6 +161,14 @@ public final class Administrator implements Feature {
 
     public boolean run(String name, Work command) {
         return run(name, computer, command);
+    }
+
+    /** Runs a command, and once more if it fails, since servers may still be starting. */
+    public void repeat(String name, Hardware where, Work command) {
+        if (!run(name, where, command)) {
+            world.scheduler().sleep(START_LIMIT);
+            run(name, where, command);
+        }
     }
 
     /** Runs a command that prepares a step. The cluster is healthy then, so it must succeed. */

@@ -145,6 +145,11 @@ public final class DiskSteps implements Feature {
      * for good.
      */
     static void excuse(World world, StepContext context) {
+        world.feature(Manual.class)
+                .allow(changesMembers(context) ? Manual.Remedy.RECOVER : Manual.Remedy.RESTART);
+    }
+
+    static boolean changesMembers(StepContext context) {
         var changes =
                 Set.of(
                         StepTypes.JOIN,
@@ -153,12 +158,7 @@ public final class DiskSteps implements Feature {
                         StepTypes.NEW_ADDRESS,
                         StepTypes.RECOVER,
                         StepTypes.RESTORE);
-        world.feature(Manual.class)
-                .allow(
-                        context.round().steps().stream()
-                                        .anyMatch(one -> changes.contains(one.type()))
-                                ? Manual.Remedy.RECOVER
-                                : Manual.Remedy.RESTART);
+        return context.round().steps().stream().anyMatch(one -> changes.contains(one.type()));
     }
 
     private void damage(StepContext context) throws IOException, InterruptedException {

@@ -121,6 +121,10 @@ public final class MachineAccidents implements Feature {
                         .replace(original.root() + "/", clone.root() + "/")
                         .replace(original.address() + ":", clone.address() + ":"));
         clone.setCutOff(context.planned().choose(List.of(false, true)));
+        // A clone that stands in for a stopped original leaves it rolled back, as a revert does.
+        if (!clone.isCutOff() && DiskSteps.changesMembers(context)) {
+            DiskSteps.excuse(world, context);
+        }
         clone.serverUnit().start();
         context.begin();
         SimulatedProcess.current().spawn(() -> writeTo(clone));

@@ -88,7 +88,8 @@ public final class RestoreChecks implements Feature {
             }
         }
         moments.add(now);
-        server.archive().status().notices().stream()
+        world.servers().stream()
+                .flatMap(one -> one.archive().status().notices().stream())
                 .filter(text -> text.contains("writes that the cluster has lost"))
                 .forEach(text -> world.observe(new Observation.LossReport(world.now(), text)));
     }
