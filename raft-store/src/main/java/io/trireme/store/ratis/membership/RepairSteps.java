@@ -76,7 +76,7 @@ public final class RepairSteps {
                             begun.map(repair -> isUndisturbed(repair, leader))
                                     .orElse(own.isPresent());
                     RepairPlan plan = RepairPlan.leave(view, config.self(), heard, ownRemoval);
-                    boolean unrecorded = plan instanceof RepairPlan.Reached && begun.isEmpty();
+                    boolean unrecorded = !listed && ownRemoval && begun.isEmpty();
                     if (!(plan instanceof RepairPlan.Change) && !unrecorded) {
                         return plan;
                     }
@@ -199,6 +199,10 @@ public final class RepairSteps {
         InetSocketAddress own = config.peers().get(config.self());
         Optional<String> other =
                 leader.find(config.self())
+                        .or(
+                                () ->
+                                        findRemovedByRepair(
+                                                config.self(), storedMembers(), leader.changes()))
                         .map(Members.Member::address)
                         .filter(
                                 address ->

@@ -103,7 +103,7 @@ public final class StartCheck {
         }
     }
 
-    /** A repair loses its record if the missing disk that caused it is mounted again. */
+    /** A disk that is mounted again hides the record of a repair that began without it. */
     private boolean hasUnfinishedRepair(RemoteGroup.Leader leader, List<RaftPeer> stored) {
         return leader.find(self)
                 .map(
