@@ -38,15 +38,15 @@ record Candidate(String directory, ArchiveUrl url, Optional<Origin> origin, Cata
         return origin.map(own -> own.predecessors().get(other.directory))
                         .filter(last -> other.catalog.lastRevision() <= last)
                         .isPresent()
-                || (other.catalog.findEnd().isEmpty() && beganAfter(other));
+                || other.wasAbandonedBefore(this);
     }
 
-    /**
-     * An archive without a full backup has nothing to compare, so its successor may not name it.
-     */
-    private boolean beganAfter(Candidate other) {
-        return origin.flatMap(own -> other.origin.filter(one -> one.time().isBefore(own.time())))
-                .isPresent();
+    /** An archive without data cannot be compared, so a later one might not list it. */
+    private boolean wasAbandonedBefore(Candidate later) {
+        return catalog.lastRevision() == 0
+                && origin.filter(own -> !own.predecessors().containsKey(later.directory))
+                        .flatMap(own -> later.origin.filter(its -> own.time().isBefore(its.time())))
+                        .isPresent();
     }
 
     private static String describe(List<Candidate> candidates) {

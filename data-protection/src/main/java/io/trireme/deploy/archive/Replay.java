@@ -284,20 +284,30 @@ public final class Replay {
             return revisionAt(time, periods.getFirst());
         }
         var options = new ArrayList<String>();
+        var unreadable = new ArrayList<ConfigException>();
         for (ArchiveTimes.Period period : periods) {
-            String clock = period.doubtful() ? " (by the clock that seems wrong)" : "";
             try {
-                options.add("--to-revision " + revisionAt(time, period) + clock);
-            } catch (ConfigException e) {
-                // The operator may want another option, such as one that the given key opens.
                 options.add(
-                        "an unknown revision after %d%s [%s]"
-                                .formatted(period.after(), clock, e.getMessage()));
+                        "--to-revision "
+                                + revisionAt(time, period)
+                                + (period.doubtful() ? " (by the clock that seems wrong)" : ""));
+            } catch (ConfigException e) {
+                unreadable.add(e);
             }
         }
-        throw new ConfigException(
-                "%s cannot be placed, because a server's clock was set back. Changes have that time at %s. `trireme history` shows the revision of each change"
-                        .formatted(time, String.join(" and at ", options)));
+        if (options.isEmpty() && !unreadable.isEmpty()) {
+            throw unreadable.getLast();
+        }
+        var message =
+                new StringBuilder(
+                        "%s cannot be placed, because a server's clock was set back. Changes have that time at %s. `trireme history` shows the revision of each change"
+                                .formatted(time, String.join(" and at ", options)));
+        unreadable.forEach(
+                e ->
+                        message.append(
+                                        "\nOther changes may have that time too, but cannot be read: ")
+                                .append(e.getMessage()));
+        throw new ConfigException(message.toString());
     }
 
     private long revisionAt(Instant time, ArchiveTimes.Period period) throws IOException {

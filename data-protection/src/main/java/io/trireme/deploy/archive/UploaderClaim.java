@@ -105,7 +105,7 @@ record UploaderClaim(String clusterId, String directory, Optional<Origin> origin
      */
     private static List<Former> formerArchives(ArchiveUrl url, Continuity continuity)
             throws IOException {
-        // An unmounted directory would seem to have none.
+        // A missing directory, as below an unmounted disk, would seem to have no archives.
         if (url instanceof ArchiveUrl.Directory(Path path) && !Files.isDirectory(path)) {
             throw new IOException("there is no directory " + path);
         }

@@ -147,6 +147,35 @@ final class ForkTest {
         }
     }
 
+    @Test
+    void successorWithoutAFullBackupIsNotPassedOverBecauseItsClockIsBehind()
+            throws IOException, InterruptedException {
+        Store snapshot;
+        try (var server = site.server("a", store).start()) {
+            TestSite.upload(server, "common");
+            snapshot = store.snapshot();
+            TestSite.upload(server, "abandoned");
+        }
+        try (var server = site.server("a", snapshot)) {
+            server.ahead = Duration.ofHours(-1);
+            server.start();
+            TestArchive.await(
+                    () ->
+                            directories().size() == 2
+                                    && !TestArchive.files(directories().getFirst(), "full-")
+                                            .isEmpty());
+            server.stop();
+            for (String prefix : List.of("full-", "changes-")) {
+                for (Path file : TestArchive.files(directories().getFirst(), prefix)) {
+                    Files.delete(file);
+                }
+            }
+
+            TestSite.assertContains(
+                    "none succeeds all others", site.refusal(TestSite.LATEST, server.key()));
+        }
+    }
+
     private void abandonBeforeTheFirstFullBackup(String name)
             throws IOException, InterruptedException {
         var other = new TestSite(site.root().resolve(name));

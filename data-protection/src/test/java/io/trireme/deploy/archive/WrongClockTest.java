@@ -87,7 +87,7 @@ final class WrongClockTest {
             String refusal = site.refusal(twice, server.key());
 
             TestSite.assertContains("needs the key " + old.id(), refusal);
-            var option = Pattern.compile("and at --to-revision (\\d+)").matcher(refusal);
+            var option = Pattern.compile("that time at --to-revision (\\d+)").matcher(refusal);
             assertTrue(option.find(), refusal);
             var revision = new RestoreTarget.AtRevision(Long.parseLong(option.group(1)));
             assertEquals("wanted", site.restore(revision, server.key()));
