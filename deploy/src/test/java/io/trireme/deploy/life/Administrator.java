@@ -164,7 +164,7 @@ public final class Administrator implements Feature {
     }
 
     /** Runs a command, and once more if it fails, since servers may still be starting. */
-    public void repeat(String name, Hardware where, Work command) {
+    public void runWithRetry(String name, Hardware where, Work command) {
         if (!run(name, where, command)) {
             world.scheduler().sleep(START_LIMIT);
             run(name, where, command);

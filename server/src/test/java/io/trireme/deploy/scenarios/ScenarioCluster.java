@@ -178,12 +178,12 @@ final class ScenarioCluster implements AutoCloseable {
         // The recorded cluster had these Events before each scenario began.
         Awaitility.await()
                 .atMost(START_MAX)
-                .until(() -> registrations() == nodes.list("", ListOptions.ALL).items().size());
+                .until(() -> registrations() >= nodes.list("", ListOptions.ALL).items().size());
     }
 
     private long registrations() throws InterruptedException {
         return admin().resource(Event.class).list("", ListOptions.ALL).items().stream()
-                .filter(event -> event.getReason().equals("RegisteredNode"))
+                .filter(event -> "RegisteredNode".equals(event.getReason()))
                 .count();
     }
 

@@ -114,7 +114,7 @@ public final class Disasters implements Feature {
 
     private void finishRestore(StepContext context) {
         Machine first = world.members().getFirst();
-        world.administrator().repeat("restore", first, () -> restore(first));
+        world.administrator().runWithRetry("restore", first, () -> restore(first));
         world.feature(Manual.class).allow(Manual.Remedy.REJOIN);
     }
 

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** Machines that are reverted or cloned, or whose clock steps. */
 public final class MachineAccidents implements Feature {
@@ -121,15 +122,17 @@ public final class MachineAccidents implements Feature {
                         .replace(original.root() + "/", clone.root() + "/")
                         .replace(original.address() + ":", clone.address() + ":"));
         clone.setCutOff(context.planned().choose(List.of(false, true)));
-        // A clone that stands in for a stopped original leaves it rolled back, as a revert does.
-        if (!clone.isCutOff() && DiskSteps.changesMembers(context)) {
-            DiskSteps.excuse(world, context);
-        }
+        Optional<SimulatedProcess> running = original.serverUnit().findProcess();
         clone.serverUnit().start();
         context.begin();
         SimulatedProcess.current().spawn(() -> writeTo(clone));
         context.hold();
         clone.powerOff();
+        // If a clone runs while its original is stopped, the original's data becomes outdated.
+        if (running.filter(SimulatedProcess::isAlive).isEmpty()
+                && DiskSteps.changesMembers(context)) {
+            DiskSteps.excuse(world, context);
+        }
     }
 
     private void writeTo(Machine clone) throws InterruptedException {

@@ -138,7 +138,7 @@ public final class MembershipSteps implements Feature {
     private void finishMove(StepContext context) {
         Machine machine = target(context);
         if (machine.findServer().filter(ServerProcess::isReady).isEmpty()) {
-            world.administrator().repeat("set-address", machine, () -> setAddress(machine));
+            world.administrator().runWithRetry("set-address", machine, () -> setAddress(machine));
         }
     }
 
