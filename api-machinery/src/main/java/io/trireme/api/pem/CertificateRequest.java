@@ -215,7 +215,8 @@ public final class CertificateRequest {
             verifier.initVerify(publicKey());
             verifier.update(StrictAsn1.encoded(ASN1Sequence.getInstance(der).getObjectAt(0)));
             genuine = verifier.verify(request.getSignature().getOctets());
-        } catch (GeneralSecurityException | IOException _) {
+        } catch (GeneralSecurityException | IOException | IndexOutOfBoundsException _) {
+            // The JDK throws the last for an empty Ed25519 key.
             genuine = false;
         }
         if (!genuine) {

@@ -78,7 +78,13 @@ public final class PeerCertificates {
     }
 
     private static X509Certificate parseStrictly(byte[] der) throws CertificateException {
-        return (X509Certificate) jdkFactory().generateCertificate(new ByteArrayInputStream(der));
+        try {
+            return (X509Certificate)
+                    jdkFactory().generateCertificate(new ByteArrayInputStream(der));
+        } catch (IndexOutOfBoundsException e) {
+            // The JDK does not check for an empty Ed25519 key.
+            throw new CertificateException("the public key is empty", e);
+        }
     }
 
     private static X509Certificate withPlaceholders(byte[] der) throws CertificateException {

@@ -60,7 +60,8 @@ public final class Pem {
                     certificates.add((X509Certificate) factory.generateCertificate(der));
                 }
             }
-        } catch (CertificateException e) {
+        } catch (CertificateException | IndexOutOfBoundsException e) {
+            // The JDK throws the latter for an empty Ed25519 key.
             throw new IllegalArgumentException(NO_CERTIFICATE, e);
         }
         if (certificates.isEmpty()) {
@@ -121,8 +122,8 @@ public final class Pem {
             try {
                 return KeyFactory.getInstance(algorithm)
                         .generatePublic(new X509EncodedKeySpec(der));
-            } catch (InvalidKeySpecException _) {
-                // A key of another algorithm; the next one tries.
+            } catch (InvalidKeySpecException | IndexOutOfBoundsException _) {
+                // The key is empty, or has another algorithm.
             } catch (GeneralSecurityException e) {
                 throw new IllegalStateException("every JDK knows " + algorithm, e);
             }

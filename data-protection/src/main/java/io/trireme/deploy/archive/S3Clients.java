@@ -172,7 +172,8 @@ final class S3Clients {
             var context = SSLContext.getInstance("TLS");
             context.init(null, factory.getTrustManagers(), null);
             return context.getSocketFactory();
-        } catch (IOException | GeneralSecurityException e) {
+        } catch (IOException | GeneralSecurityException | IndexOutOfBoundsException e) {
+            // The JDK throws the last for an empty Ed25519 key.
             throw new IOException(
                     "cannot read the bucket's CA certificates from " + file + ": " + e, e);
         }

@@ -67,7 +67,8 @@ public final class PemReader {
                                 factory.generateCertificate(new ByteArrayInputStream(der)));
             }
             return found;
-        } catch (CertificateException e) {
+        } catch (CertificateException | IndexOutOfBoundsException e) {
+            // The JDK throws the latter for an empty Ed25519 key.
             throw new SSLException(file + " has an unreadable certificate", e);
         }
     }
