@@ -198,7 +198,7 @@ public final class RemoteGroup implements AutoCloseable {
         return RaftPeerId.valueOf(reply.getRoleInfoProto().getSelf().getId());
     }
 
-    private static List<RaftPeer> membersOf(GroupInfoReply reply) {
+    static List<RaftPeer> membersOf(GroupInfoReply reply) {
         return reply.getConf().map(StoredPeers::peers).orElse(List.of());
     }
 

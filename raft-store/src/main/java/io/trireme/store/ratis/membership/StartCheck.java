@@ -4,6 +4,7 @@ import io.trireme.store.core.Command;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.Enrollment;
+import io.trireme.store.ratis.files.StoredPeers;
 
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.protocol.GroupInfoReply;
@@ -55,23 +56,21 @@ public final class StartCheck {
     public Optional<String> findFault(Enrollment enrollment, long lastIndex, List<RaftPeer> stored)
             throws InterruptedException {
         for (int attempt = 1; ; attempt++) {
-            List<GroupInfoReply> replies = group.survey();
-            if (replies.isEmpty() && attempt == 1) {
-                // The first handshakes of a process on a busy machine can exceed the time limit.
-                replies = group.survey();
-            }
+            List<GroupInfoReply> first = group.survey();
+            // The first handshakes of a process on a busy machine can exceed the time limit.
+            List<GroupInfoReply> replies = first.isEmpty() && attempt == 1 ? group.survey() : first;
             Optional<String> rollback =
                     enrollment.takesPart() ? findRollback(replies, lastIndex) : Optional.empty();
             Optional<RemoteGroup.Leader> leader = RemoteGroup.Leader.among(replies);
             if (leader.isEmpty() || attempt > ATTEMPTS_MAX) {
-                return rollback;
+                return rollback.or(() -> findUnfinishedRepair(replies, stored));
             }
             try {
                 requireSameCluster(leader.get());
-                if (hasUnfinishedRepair(leader.get(), stored)) {
-                    return Optional.of(
-                            "a self-repair of member %s began in another data directory since %s was last used"
-                                    .formatted(self, folder));
+                Optional<String> unfinished =
+                        findUnfinishedRepair(List.of(leader.get().reply()), stored);
+                if (unfinished.isPresent()) {
+                    return unfinished;
                 }
                 if (leader.get().find(self).isEmpty()) {
                     // The member learns of its removal when it runs.
@@ -104,16 +103,37 @@ public final class StartCheck {
     }
 
     /** A disk that is mounted again hides the record of a repair that began without it. */
-    private boolean hasUnfinishedRepair(RemoteGroup.Leader leader, List<RaftPeer> stored) {
-        return leader.find(self)
+    private Optional<String> findUnfinishedRepair(
+            List<GroupInfoReply> replies, List<RaftPeer> stored) {
+        return replies.stream()
+                .map(RemoteGroup::membersOf)
+                .filter(members -> showsUnfinishedRepair(self, stored, members))
+                .findAny()
                 .map(
-                        listed ->
-                                !RepairSteps.withOwnRole(listed, stored, leader.changes())
-                                        .equals(listed))
-                .orElseGet(
-                        () ->
-                                RepairSteps.findRemovedByRepair(self, stored, leader.changes())
-                                        .isPresent());
+                        _ ->
+                                "a self-repair of member %s began in another data directory since %s was last used"
+                                        .formatted(self, folder));
+    }
+
+    /**
+     * @param members as another member knows them, which may be earlier than the stored ones
+     */
+    static boolean showsUnfinishedRepair(
+            String self, List<RaftPeer> stored, List<RaftPeer> members) {
+        int changes = members.stream().mapToInt(RaftPeer::getPriority).max().orElse(0);
+        return stored.stream().allMatch(peer -> peer.getPriority() < changes)
+                && members.stream()
+                        .map(StoredPeers::member)
+                        .filter(one -> one.id().equals(self))
+                        .findFirst()
+                        .map(
+                                listed ->
+                                        !RepairSteps.withOwnRole(listed, stored, changes)
+                                                .equals(listed))
+                        .orElseGet(
+                                () ->
+                                        RepairSteps.findRemovedByRepair(self, stored, changes)
+                                                .isPresent());
     }
 
     private Optional<String> findUnknownDirectory(RemoteGroup.Leader leader, Enrollment enrollment)

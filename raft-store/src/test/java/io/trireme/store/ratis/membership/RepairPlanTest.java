@@ -1,7 +1,9 @@
 package io.trireme.store.ratis.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.store.Members;
 import io.trireme.store.ratis.files.StoredPeers;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntPredicate;
 
 class RepairPlanTest {
     private static Members.Member member(String id, boolean learner) {
@@ -83,6 +86,29 @@ class RepairPlanTest {
                 RepairSteps.withOwnRole(
                         learner, List.of(StoredPeers.peer(learner, 3)), afterRepair));
         assertEquals(learner, RepairSteps.withOwnRole(learner, List.of(), afterRepair));
+    }
+
+    @Test
+    void onlyLaterMembersShowAnUnfinishedRepair() {
+        int step = RepairPlan.CHANGE_STEP;
+        int own = 3 + 3 * step;
+        var stored = List.of(StoredPeers.peer(member("c", false), own));
+        IntPredicate asLearner =
+                changes ->
+                        StartCheck.showsUnfinishedRepair(
+                                "c", stored, List.of(StoredPeers.peer(member("c", true), changes)));
+        IntPredicate unlisted =
+                changes ->
+                        StartCheck.showsUnfinishedRepair(
+                                "c",
+                                stored,
+                                List.of(StoredPeers.peer(member("a", false), changes)));
+
+        assertTrue(unlisted.test(own + step));
+        assertTrue(asLearner.test(own + 2 * step));
+        assertFalse(unlisted.test(own + 1), "removed by an operator");
+        assertFalse(asLearner.test(own - step), "a follower that lags behind the last repair");
+        assertFalse(StartCheck.showsUnfinishedRepair("c", stored, List.of()));
     }
 
     @Test
