@@ -89,7 +89,11 @@ public final class Manual implements Feature {
     public void repair() throws IOException {
         waitingSince = waitingSince.or(() -> Optional.of(world.now()));
         boolean overdue = world.now().compareTo(waitingSince.get().plus(PATIENCE)) > 0;
-        for (Machine machine : world.members()) {
+        // No other server can join while there is a learner.
+        for (Machine machine :
+                world.members().stream()
+                        .sorted(Comparator.comparing(one -> !isLearner(one)))
+                        .toList()) {
             String failure = machine.serverUnit().findFailure().map(Throwable::toString).orElse("");
             if (failure.contains("may be the last copy of acknowledged writes")) {
                 world.observe(new Observation.LossReport(world.now(), failure));
@@ -114,6 +118,13 @@ public final class Manual implements Feature {
             world.feature(Disasters.class).rescue();
         }
         waitingSince = waitingSince.filter(_ -> !overdue);
+    }
+
+    private boolean isLearner(Machine machine) {
+        return findLeader()
+                .flatMap(leader -> findListed(machine, leader))
+                .filter(Members.Member::learner)
+                .isPresent();
     }
 
     private void rejoin(Machine machine, ServerProcess leader) throws IOException {
