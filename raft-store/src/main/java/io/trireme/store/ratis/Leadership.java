@@ -33,6 +33,8 @@ final class Leadership {
     /** With one answer; a successor that is well leads by then. */
     private static final long PATIENCE_MILLIS = 100;
 
+    private static final Duration READY_POLL = Duration.ofMillis(10);
+
     private final OwnDivision own;
     private final GroupStatus status;
     private final ClientId client;
@@ -128,6 +130,7 @@ final class Leadership {
     /** Asks a named member to lead, and waits until it does or the time is over. */
     LeadershipOutcome moveTo(String successor, Duration limit) {
         try {
+            awaitReady(limit);
             if (!own.get().getInfo().isLeader()) {
                 return new LeadershipOutcome.NotLeader();
             }
@@ -141,6 +144,17 @@ final class Leadership {
                     : new LeadershipOutcome.NotTaken();
         } catch (IOException e) {
             throw new StoreException.Unavailable("leadership transfer failed", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StoreException.Unavailable("leadership transfer was interrupted", e);
+        }
+    }
+
+    /** Ratis rejects a transfer until a new leader has applied the first entry of its term. */
+    private void awaitReady(Duration limit) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + limit.toNanos();
+        while (own.get().getInfo().isLeader() && !leads() && System.nanoTime() - deadline < 0) {
+            Thread.sleep(READY_POLL);
         }
     }
 

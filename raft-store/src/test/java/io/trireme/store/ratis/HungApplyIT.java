@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.Lock;
 
 final class HungApplyIT {
@@ -27,8 +28,7 @@ final class HungApplyIT {
         try (var group = new TestGroup(folder, StoreLimits.DEFAULT, 3).openAll()) {
             String sick = group.awaitLeader();
             RatisStore healthy = group.store(group.follower());
-            // The apply thread takes this lock to publish each change.
-            var applying = (Lock) field(field(group.store(sick), "watches"), "lock");
+            Lock applying = applyLock(group.store(sick));
             applying.lock();
             try {
                 await().atMost(LIMIT)
@@ -60,6 +60,38 @@ final class HungApplyIT {
                                     group.store(group.awaitLeader()).moveLeadership(sick)
                                             instanceof LeadershipOutcome.Moved);
         }
+    }
+
+    @Test
+    void transferWaitsForANewLeaderThatIsStillApplying(@TempDir Path folder) {
+        try (var group = new TestGroup(folder, StoreLimits.DEFAULT, 3).openAll()) {
+            // A busy machine may hold an election of its own in between.
+            await().atMost(LIMIT)
+                    .ignoreExceptionsInstanceOf(StoreException.class)
+                    .untilAsserted(() -> transferBackWhileApplying(group));
+        }
+    }
+
+    private static void transferBackWhileApplying(TestGroup group) throws Exception {
+        String first = group.awaitLeader();
+        String second = group.follower();
+        var back = new FutureTask<>(() -> group.store(second).moveLeadership(first));
+        Lock applying = applyLock(group.store(second));
+        applying.lock();
+        try {
+            group.store(first).commit(PUT);
+            assertEquals(new LeadershipOutcome.Moved(), group.store(first).moveLeadership(second));
+            Thread caller = Thread.ofPlatform().start(back);
+            await().atMost(LIMIT).until(() -> caller.getState() != Thread.State.RUNNABLE);
+        } finally {
+            applying.unlock();
+        }
+        assertEquals(new LeadershipOutcome.Moved(), back.get());
+    }
+
+    /** The apply thread takes this lock to publish each change. */
+    private static Lock applyLock(RatisStore store) throws ReflectiveOperationException {
+        return (Lock) field(field(store, "watches"), "lock");
     }
 
     private static Object field(Object owner, String name) throws ReflectiveOperationException {
