@@ -169,8 +169,14 @@ final class EtcdMetricsIT {
         awaitLeader(first);
         assertEquals(1, value(first, "etcd_server_leader_changes_seen_total"));
 
+        // A transfer is an election, which the successor can lose on a busy machine.
+        await().atMost(LIMIT.multipliedBy(3)).untilAsserted(this::assertTransferIsSeen);
+    }
+
+    private void assertTransferIsSeen() {
         RatisStore leader = leader();
         RatisStore follower = follower();
+        double changes = value(leader, "etcd_server_leader_changes_seen_total");
         assertEquals(1, value(leader, "etcd_server_is_leader"));
         assertEquals(0, value(follower, "etcd_server_is_leader"));
         assertInstanceOf(
@@ -178,7 +184,7 @@ final class EtcdMetricsIT {
         await().atMost(LIMIT).until(() -> value(follower, "etcd_server_is_leader") == 1);
         await().atMost(LIMIT).until(() -> value(leader, "etcd_server_is_leader") == 0);
         await().atMost(LIMIT)
-                .until(() -> value(leader, "etcd_server_leader_changes_seen_total") == 2);
+                .until(() -> value(leader, "etcd_server_leader_changes_seen_total") == changes + 1);
     }
 
     @Test
