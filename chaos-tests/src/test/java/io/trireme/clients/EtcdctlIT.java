@@ -6,8 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trireme.chaos.cluster.RunningCluster;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
-/** The store's door for etcd's clients: what {@code store env} prints is all that etcdctl needs. */
+/** The store's etcd API: what {@code store env} prints is all that etcdctl needs. */
 @ClientTest
 class EtcdctlIT {
     private final RunningCluster cluster;
@@ -19,7 +20,11 @@ class EtcdctlIT {
     }
 
     @Test
-    void everyServersDoorIsOpenAndOneLeads() throws Exception {
+    @DisabledIfSystemProperty(
+            named = "clients.restarts",
+            matches = "true",
+            disabledReason = "endpoint status needs all three servers at once")
+    void everyServerRespondsAndOneLeads() throws Exception {
         var status = cluster.etcdctl("endpoint", "status", "-w", "table").requireSuccess();
         long rows =
                 status.out().lines().filter(line -> line.contains("https://127.0.0.1:")).count();
