@@ -122,6 +122,23 @@ final class LifeSimulationTest {
                         .anyMatch(line -> line.contains("received the keys of a CA rotation")));
     }
 
+    @Test
+    void serverWhoseCloneLedWhileItWasStoppedRepairsItself() throws IOException {
+        Life life =
+                passing(
+                        Life.of(
+                                PlanText.parse(
+                                        """
+                                        seed 3
+                                        servers 3
+                                        round
+                                        clone on=3 at=200ms for=8638ms variant=268
+                                        kill on=3 at=0ms for=4000ms variant=980
+                                        """)));
+
+        assertTrue(life.trace().stream().anyMatch(line -> line.contains("self-repair finished")));
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -149,7 +149,7 @@ public final class DiskSteps implements Feature {
                 .allow(changesMembers(context) ? Manual.Remedy.RECOVER : Manual.Remedy.RESTART);
     }
 
-    static boolean changesMembers(StepContext context) {
+    private static boolean changesMembers(StepContext context) {
         var changes =
                 Set.of(
                         StepTypes.JOIN,

@@ -21,6 +21,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** Machines that are reverted or cloned, or whose clock steps. */
 public final class MachineAccidents implements Feature {
@@ -126,11 +127,18 @@ public final class MachineAccidents implements Feature {
         clone.serverUnit().start();
         context.begin();
         SimulatedProcess.current().spawn(() -> writeTo(clone));
+        SimulatedProcess.current().spawn(() -> allowRepairIfStopped(running, clone, context));
         context.hold();
         clone.powerOff();
-        // If a clone runs while its original is stopped, the original's data becomes outdated.
-        if (running.filter(SimulatedProcess::isAlive).isEmpty()
-                && DiskSteps.changesMembers(context)) {
+    }
+
+    /** If a clone runs while its original is stopped, the original's data becomes outdated. */
+    private void allowRepairIfStopped(
+            Optional<SimulatedProcess> original, Machine clone, StepContext context)
+            throws InterruptedException {
+        BooleanSupplier stopped = () -> original.filter(SimulatedProcess::isAlive).isEmpty();
+        world.scheduler().await(Duration.ofHours(1), () -> stopped.getAsBoolean() || !clone.isOn());
+        if (stopped.getAsBoolean()) {
             DiskSteps.excuse(world, context);
         }
     }
