@@ -138,7 +138,7 @@ public final class MachineAccidents implements Feature {
             throws InterruptedException {
         BooleanSupplier stopped = () -> original.filter(SimulatedProcess::isAlive).isEmpty();
         world.scheduler().await(Duration.ofHours(1), () -> stopped.getAsBoolean() || !clone.isOn());
-        if (stopped.getAsBoolean()) {
+        if (stopped.getAsBoolean() && !clone.isCutOff()) {
             DiskSteps.excuse(world, context);
         }
     }
