@@ -41,6 +41,15 @@ public final class HealthModel {
 
     private static final long SUSPENSION_MILLIS = 30_000;
 
+    /** A leader that loses packets causes these delays on its followers. */
+    private static final Set<Signal> LEADER_DELAYS =
+            Set.of(Signal.REPLICATION_LAG, Signal.LEADER_SILENCE);
+
+    /** Such a leader is normally replaced within this time. */
+    private static final long TOLERANCE_MILLIS = 60_000;
+
+    private static final long TOLERANCE_PAUSE_MILLIS = 180_000;
+
     /**
      * @param excluded the members whose entries and vote requests this member should reject
      */
@@ -67,6 +76,7 @@ public final class HealthModel {
     private boolean caughtUp;
     private long ledAt;
     private long suspendedUntil;
+    private long tolerantUntil = -TOLERANCE_PAUSE_MILLIS;
 
     /** The time since the start without this process' pauses, for which no peer is to blame. */
     private long now;
@@ -127,6 +137,7 @@ public final class HealthModel {
         Map<String, Link> links = new TreeMap<>();
         peers.forEach((id, peer) -> links.put(id, peer.link(now)));
         Map<Signal, Long> delays = measure(seen, reports, links, stepMillis);
+        tolerateLossyLeader(delays, reports);
 
         Optional<Symptom> symptom = outliers.update(delays, others, !caughtUp, now);
         boolean othersCanServe = others.canReplace(Signal.isStalled(delays));
@@ -207,6 +218,36 @@ public final class HealthModel {
                     inBestQuorum(seen, id -> findPeer(id).map(PeerState::latePercent).orElse(0L)));
         }
         return delays;
+    }
+
+    /**
+     * Leaves out the delays that a leader's packet loss may have caused, for a limited time. Only
+     * healthy followers replace a leader, so it would stay if they blamed themselves. Any lossy
+     * peer counts, because a follower that misses heartbeats knows no leader.
+     */
+    private void tolerateLossyLeader(Map<Signal, Long> delays, List<HealthReport> reports) {
+        List<Signal> exceeded =
+                LEADER_DELAYS.stream()
+                        .filter(signal -> delays.getOrDefault(signal, 0L) >= signal.limitMillis)
+                        .toList();
+        if (!exceeded.isEmpty()
+                && now >= tolerantUntil + TOLERANCE_PAUSE_MILLIS
+                && reports.stream().anyMatch(report -> losesMorePackets(report.delays(), delays))) {
+            tolerantUntil = now + TOLERANCE_MILLIS;
+        }
+        if (now < tolerantUntil) {
+            // A zero would be evidence against another follower that is just as far behind.
+            exceeded.forEach(delays::remove);
+        }
+    }
+
+    /** The share of late probes rises slowly, so half of its limit is taken as an early sign. */
+    private static boolean losesMorePackets(Map<Signal, Long> theirs, Map<Signal, Long> own) {
+        Signal signal = Signal.LATE_PROBES;
+        long percent = theirs.getOrDefault(signal, 0L);
+        return percent >= signal.limitMillis / 2
+                && own.containsKey(signal)
+                && percent >= signal.type.factor * own.get(signal);
     }
 
     /** The worst link in the best quorum, where a link counts by its worse direction. */

@@ -81,6 +81,60 @@ final class HealthSimulationTest {
                 });
     }
 
+    /** TCP backs off after each loss, so a busy connection stalls for seconds. */
+    @Test
+    void leaderThatLosesPacketsIsReplacedAlthoughItsFollowersFallBehind() {
+        forSeeds(
+                group -> {
+                    Member sick = group.leader;
+                    var behind = group.members.subList(1, 1 + group.members.size() / 2);
+                    group.latencyMillis = 25;
+                    group.run(group.random.nextLong(12_000));
+                    sick.loss = 0.12;
+                    group.entriesStall =
+                            (from, to) ->
+                                    from.equals(sick)
+                                            && behind.contains(to)
+                                            && group.now % 12_000 < 6_000;
+
+                    assertTrue(group.within(90_000, () -> !group.leader.equals(sick)));
+                    assertEquals(
+                            Symptom.Kind.NETWORK, sick.health().findOwn().orElseThrow().kind());
+                });
+    }
+
+    @Test
+    void followerThatStaysBehindALossyLeaderIsToleratedForAMinute() {
+        forSeeds(
+                group -> {
+                    Member behind = group.members.getLast();
+                    group.latencyMillis = 25;
+                    group.leader.loss = 0.12;
+                    group.elects = false;
+                    group.run(30_000);
+                    group.entriesStall = (_, to) -> to.equals(behind);
+
+                    assertFalse(group.within(60_000, () -> behind.health().findOwn().isPresent()));
+                    // An outlier needs a healthy quorum.
+                    group.leader.loss = 0;
+                    assertTrue(group.within(75_000, () -> behind.health().shouldYield()));
+                });
+    }
+
+    @Test
+    void followerThatIsBehindYieldsIfAllLosePacketsAlike() {
+        forSeeds(
+                group -> {
+                    Member behind = group.members.getLast();
+                    group.latencyMillis = 25;
+                    group.members.forEach(member -> member.loss = 0.04);
+                    group.run(30_000);
+                    group.entriesStall = (_, to) -> to.equals(behind);
+
+                    assertTrue(group.within(8_000, () -> behind.health().shouldYield()));
+                });
+    }
+
     @Test
     void rareOrEqualPacketLossMovesNothing() {
         forSeeds(

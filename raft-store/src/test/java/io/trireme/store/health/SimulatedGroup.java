@@ -58,6 +58,9 @@ final class SimulatedGroup {
     /** Whether the first member's calls to the second are lost. */
     BiPredicate<Member, Member> blocked = (_, _) -> false;
 
+    /** Whether the first member's entries do not reach the second, although its probes do. */
+    BiPredicate<Member, Member> entriesStall = (_, _) -> false;
+
     long now;
 
     private final Set<String> ids = new TreeSet<>();
@@ -119,7 +122,8 @@ final class SimulatedGroup {
                         && !leader.paused
                         && !leader.dead
                         && !blocked.test(leader, member);
-        if (follows || (member.equals(leader) && !member.commitHangs)) {
+        if ((follows && !entriesStall.test(leader, member))
+                || (member.equals(leader) && !member.commitHangs)) {
             member.committed = follows ? leader.committed : now;
         }
         member.applied = member.applyHangs ? member.applied : member.committed;
