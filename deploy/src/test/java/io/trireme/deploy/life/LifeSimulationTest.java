@@ -139,6 +139,23 @@ final class LifeSimulationTest {
         assertTrue(life.trace().stream().anyMatch(line -> line.contains("self-repair finished")));
     }
 
+    @Test
+    void formerServersContinueIfTheRecoveredOneIsDamaged() throws IOException {
+        Life life =
+                passing(
+                        Life.of(
+                                PlanText.parse(
+                                        """
+                                        seed 1
+                                        servers 3
+                                        round
+                                        recover on=2 at=0ms variant=353
+                                        disk-damaged on=2 at=1745ms for=4598ms variant=911
+                                        """)));
+
+        assertTrue(life.trace().stream().anyMatch(line -> line.contains("join server-2 ends")));
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -46,6 +46,7 @@ public final class Bucket implements Feature {
 
     private final Set<RecoveryKey> keys = new LinkedHashSet<>();
     private String directory = "";
+    private boolean forked;
 
     public Bucket(World world) {
         this.world = world;
@@ -171,9 +172,14 @@ public final class Bucket implements Feature {
         return mount.resolve(directory);
     }
 
-    /** The product must find the directory, unless copies of machines have made that ambiguous. */
+    /** Notes that the cluster's history may have two continuations from now on. */
+    void allowForks() {
+        forked = true;
+    }
+
+    /** The product must find the directory, unless a fork has made that ambiguous. */
     Path url() {
-        return world.feature(MachineAccidents.class).hasCopied() ? directory() : mount;
+        return forked ? directory() : mount;
     }
 
     RestorePoint readLatest() throws IOException {

@@ -81,6 +81,13 @@ public final class Disasters implements Feature {
             world.administrator().run("recover", survivor, () -> recover(survivor));
         }
         awaitReady(survivor);
+        // The writes since the recovery had one copy, and the former servers continue without it.
+        Optional<Throwable> damage =
+                survivor.serverUnit().findFailure().filter(DataFolderException.class::isInstance);
+        if (done && damage.isPresent()) {
+            report("recover", damage.get().toString());
+            world.feature(Bucket.class).allowForks();
+        }
         others(survivor).forEach(Machine::powerOn);
         world.feature(Manual.class).allow(Manual.Remedy.REJOIN);
     }

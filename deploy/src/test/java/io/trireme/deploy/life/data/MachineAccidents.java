@@ -34,7 +34,6 @@ public final class MachineAccidents implements Feature {
                     Duration.ofSeconds(-30));
     private final World world;
     private boolean clockStepped;
-    private boolean copied;
 
     public MachineAccidents(World world) {
         this.world = world;
@@ -42,10 +41,6 @@ public final class MachineAccidents implements Feature {
 
     boolean hasClockStepped() {
         return clockStepped;
-    }
-
-    boolean hasCopied() {
-        return copied;
     }
 
     @Override
@@ -73,7 +68,7 @@ public final class MachineAccidents implements Feature {
     }
 
     private void revert(StepContext context) throws IOException, InterruptedException {
-        copied = true;
+        world.feature(Bucket.class).allowForks();
         List<Machine> reverted = targets(context);
         boolean majority = 2 * reverted.size() > world.members().size();
         List<Machine> late =
@@ -113,7 +108,7 @@ public final class MachineAccidents implements Feature {
         if (!Commands.isInstalled(original)) {
             return;
         }
-        copied = true;
+        world.feature(Bucket.class).allowForks();
         Machine clone = world.addMachine("clone-" + world.machines().size());
         copy(original.root(), clone.root());
         Path file = clone.files().serverConfig();
