@@ -1,5 +1,6 @@
 package io.trireme.store.ratis;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -18,6 +19,7 @@ import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.files.DataFolderException;
 
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,7 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -40,6 +44,9 @@ import java.util.stream.Stream;
 class SurvivingMemberIT {
     private static final int KEYS = 50;
 
+    /** One checkpoint is made, and the last keys are only in the log. */
+    private static final int CHECKPOINT_ENTRIES = 40;
+
     @TempDir private static Path members;
     private static TestGroup group;
     private static Path running;
@@ -51,22 +58,46 @@ class SurvivingMemberIT {
 
     @BeforeAll
     static void write() {
-        group = new TestGroup(members, StoreLimits.DEFAULT.withSnapshotEntries(20), 3).openAll();
+        var limits = StoreLimits.DEFAULT.withSnapshotEntries(CHECKPOINT_ENTRIES);
+        group = new TestGroup(members, limits, 3).openAll();
         String survivor = group.follower();
         RatisStore store = group.store(survivor);
+        running = group.dataFolder(survivor);
         store.leases().grant(new LeaseId(7), 600);
         for (int i = 0; i < KEYS; i++) {
+            if (i == KEYS - 5) {
+                awaitFiles().until(SurvivingMemberIT::hasCheckpoint);
+            }
             store.commit(Transaction.put(Bytes.utf8("k" + i), Bytes.utf8("v" + i)));
         }
         // It holds all of it then.
         store.currentRevision();
-        running = group.dataFolder(survivor);
+    }
+
+    /** The running member renames files, as after an election. */
+    private static ConditionFactory awaitFiles() {
+        return await().atMost(Duration.ofMinutes(1))
+                .ignoreExceptionsMatching(
+                        e ->
+                                e instanceof NoSuchFileException
+                                        || e.getCause() instanceof NoSuchFileException);
+    }
+
+    private static boolean hasCheckpoint() throws IOException {
+        try (Stream<Path> files = Files.walk(running.resolve("raft"))) {
+            return files.anyMatch(
+                    file -> file.getFileName().toString().matches("checkpoint-\\d.*"));
+        }
     }
 
     @BeforeEach
-    void crash() throws IOException {
-        image = folder.resolve("image");
-        copy(running, image);
+    void crash() {
+        awaitFiles()
+                .untilAsserted(
+                        () -> {
+                            image = Files.createTempDirectory(folder, "image");
+                            copy(running, image);
+                        });
     }
 
     @AfterAll
