@@ -115,9 +115,8 @@ final class HealthSimulationTest {
                     group.entriesStall = (_, to) -> to.equals(behind);
 
                     assertFalse(group.within(60_000, () -> behind.health().findOwn().isPresent()));
-                    // An outlier needs a healthy quorum.
-                    group.leader.loss = 0;
-                    assertTrue(group.within(75_000, () -> behind.health().shouldYield()));
+                    assertTrue(group.within(10_000, () -> behind.health().findOwn().isPresent()));
+                    assertFalse(group.within(170_000, () -> behind.health().findOwn().isEmpty()));
                 });
     }
 

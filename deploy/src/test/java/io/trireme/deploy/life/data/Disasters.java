@@ -84,7 +84,10 @@ public final class Disasters implements Feature {
         // The writes since the recovery had one copy, and the former servers continue without it.
         Optional<Throwable> damage =
                 survivor.serverUnit().findFailure().filter(DataFolderException.class::isInstance);
-        if (done && damage.isPresent()) {
+        boolean planned =
+                context.round().steps().stream()
+                        .anyMatch(step -> step.type().equals(StepTypes.DISK_DAMAGED));
+        if (done && planned && damage.isPresent()) {
             report("recover", damage.get().toString());
             world.feature(Bucket.class).allowForks();
         }
