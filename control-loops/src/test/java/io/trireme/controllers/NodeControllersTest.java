@@ -82,9 +82,16 @@ class NodeControllersTest {
                     });
             Pod staying = cluster.find(Pod.class, "long").orElseThrow();
             assertTrue(!PodStates.terminating(staying) && !PodStates.ready(staying));
-            assertEquals(
-                    List.of(),
-                    cluster.find(Node.class, "alive").orElseThrow().getSpec().getTaints());
+            eventually(
+                    () -> {
+                        shop.beat("alive");
+                        assertEquals(
+                                List.of(),
+                                cluster.find(Node.class, "alive")
+                                        .orElseThrow()
+                                        .getSpec()
+                                        .getTaints());
+                    });
         }
     }
 

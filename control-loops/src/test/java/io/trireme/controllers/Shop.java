@@ -29,7 +29,6 @@ import org.awaitility.core.ThrowingRunnable;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -276,10 +275,11 @@ record Shop(FakeCluster cluster) {
                 new ApiStatus(403, "Forbidden", "no new content", Optional.of(details)));
     }
 
+    /** Posts Ready as a kubelet does, so a node recovers if a busy machine delayed the call. */
     void beat(String node) throws InterruptedException {
         var nodes = cluster.client.resource(Node.class);
         Node now = nodes.require("", node);
-        now.getStatus().getConditions().getFirst().setLastHeartbeatTime(Instant.now().toString());
+        now.setStatus(TestObjects.node(node).getStatus());
         Node _ = nodes.updateStatus(now);
     }
 }

@@ -62,6 +62,11 @@ record RecordedScenario(
         return history.stream().mapToDouble(Recorded::at).max().orElse(0);
     }
 
+    /** Whether it stops a node's kubelet, with the annotation that {@link FakeNode} reads. */
+    boolean stopsANode() {
+        return all(Recorded.Request.class).anyMatch(one -> one.body().contains("\"test/stop\""));
+    }
+
     <T extends Recorded> Stream<T> all(Class<T> type) {
         return history.stream().filter(type::isInstance).map(type::cast);
     }

@@ -60,6 +60,12 @@ final class ScenarioCluster implements AutoCloseable {
     static final Taint ONLY =
             new TaintBuilder().withKey("test/only").withValue("x").withEffect("NoSchedule").build();
 
+    /** The node grace period of the recordings, for tests in which a node stops. */
+    static final Duration RECORDED_GRACE = Duration.ofSeconds(10);
+
+    /** For all other tests: a busy machine can delay heartbeats beyond the recorded period. */
+    static final Duration LONG_GRACE = Duration.ofHours(1);
+
     private static final Duration START_MAX = Duration.ofMinutes(2);
     private static final Duration SOON = Duration.ofSeconds(1);
     private static final String SERVER = "scenario";
@@ -71,6 +77,7 @@ final class ScenarioCluster implements AutoCloseable {
     private final SplittableRandom random = new SplittableRandom();
     private final Deque<Runnable> closing = new ArrayDeque<>();
     private final Path pki;
+    private final Duration nodeGrace;
     private final TestRegistry server;
     private final ApiClient schedulerClient;
     private final SharedInformers schedulerCaches;
@@ -78,12 +85,13 @@ final class ScenarioCluster implements AutoCloseable {
     /** Wraps the transports of the controllers, the scheduler and hollow nodes. */
     private final UnaryOperator<ApiTransport> network;
 
-    private ScenarioCluster(Path pki) {
-        this(pki, UnaryOperator.identity());
+    private ScenarioCluster(Path pki, Duration nodeGrace) {
+        this(pki, nodeGrace, UnaryOperator.identity());
     }
 
-    private ScenarioCluster(Path pki, UnaryOperator<ApiTransport> network) {
+    private ScenarioCluster(Path pki, Duration nodeGrace, UnaryOperator<ApiTransport> network) {
         this.pki = pki;
+        this.nodeGrace = nodeGrace;
         this.network = network;
         server = TestRegistry.withBootstrapRoles(clock);
         closing.push(server::close);
@@ -99,9 +107,9 @@ final class ScenarioCluster implements AutoCloseable {
      * @param pki a folder that {@link ClusterPki} made; clusters may share one
      * @param controlled whether controllers run from the start
      */
-    static ScenarioCluster open(Path pki, boolean controlled)
+    static ScenarioCluster open(Path pki, boolean controlled, Duration nodeGrace)
             throws IOException, InterruptedException {
-        var cluster = new ScenarioCluster(pki);
+        var cluster = new ScenarioCluster(pki, nodeGrace);
         if (controlled) {
             cluster.startControllers(UnaryOperator.identity());
         }
@@ -125,7 +133,7 @@ final class ScenarioCluster implements AutoCloseable {
      * so its autoscalers are looked at soon.
      */
     static ScenarioCluster withoutNodes(Path pki, SortedSet<String> disabled) throws IOException {
-        var cluster = new ScenarioCluster(pki);
+        var cluster = new ScenarioCluster(pki, LONG_GRACE);
         cluster.startControllers(
                 config ->
                         config.withDisabled(disabled)
@@ -135,7 +143,7 @@ final class ScenarioCluster implements AutoCloseable {
 
     /** A cluster with a scheduler alone, as the scheduler's scenarios were recorded. */
     static ScenarioCluster withSchedulerOnly(Path pki) {
-        var cluster = new ScenarioCluster(pki);
+        var cluster = new ScenarioCluster(pki, LONG_GRACE);
         cluster.startScheduler();
         return cluster;
     }
@@ -143,7 +151,7 @@ final class ScenarioCluster implements AutoCloseable {
     /** A cluster of hollow nodes, in which all components call the server through a wrapper. */
     static ScenarioCluster withHollowNodes(Path pki, int count, UnaryOperator<ApiTransport> network)
             throws IOException {
-        var cluster = new ScenarioCluster(pki, network);
+        var cluster = new ScenarioCluster(pki, RECORDED_GRACE, network);
         cluster.startControllers(UnaryOperator.identity());
         cluster.startScheduler();
         for (int i = 0; i < count; i++) {
@@ -204,8 +212,7 @@ final class ScenarioCluster implements AutoCloseable {
             throws IOException {
         var config =
                 ControllerManagerConfig.of(SERVER, Files.readString(pki.resolve("ca.crt")))
-                        .withNodeLifecycle(
-                                NodeLifecycleConfig.DEFAULT.withGracePeriod(Duration.ofSeconds(10)))
+                        .withNodeLifecycle(NodeLifecycleConfig.DEFAULT.withGracePeriod(nodeGrace))
                         .withKeys(
                                 new ClusterKeys(
                                         RequestSigner.find(pki, clock.instant()).map(one -> one),

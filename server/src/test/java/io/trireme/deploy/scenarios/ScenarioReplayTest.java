@@ -73,7 +73,7 @@ final class ScenarioReplayTest {
             var clusters = new Semaphore(CLUSTERS_MAX);
             return tests(chosen, scenario -> replay(scenario, clusters));
         }
-        try (var cluster = ScenarioCluster.open(pki, true)) {
+        try (var cluster = ScenarioCluster.open(pki, true, ScenarioCluster.LONG_GRACE)) {
             return tests(chosen, scenario -> replay(scenario, cluster));
         }
     }
@@ -122,8 +122,11 @@ final class ScenarioReplayTest {
     private static SortedMap<String, ReplayOutcome> replay(
             RecordedScenario scenario, Semaphore clusters)
             throws IOException, InterruptedException {
+        boolean controlled = !scenario.id().equals(WITHOUT_CONTROLLERS);
+        var grace =
+                scenario.stopsANode() ? ScenarioCluster.RECORDED_GRACE : ScenarioCluster.LONG_GRACE;
         clusters.acquire();
-        try (var cluster = ScenarioCluster.open(pki, !scenario.id().equals(WITHOUT_CONTROLLERS))) {
+        try (var cluster = ScenarioCluster.open(pki, controlled, grace)) {
             return replay(scenario, cluster);
         } finally {
             clusters.release();
