@@ -57,6 +57,13 @@ public final class ByteWriter {
         length += count;
     }
 
+    /** Appends zeros until there are at least that many bytes. */
+    public ByteWriter padTo(int sizeBytes) {
+        reserve(sizeBytes - length);
+        length = Math.max(length, sizeBytes);
+        return this;
+    }
+
     /** Returns the bytes without a copy. */
     ByteBuffer toBuffer() {
         return ByteBuffer.wrap(array, 0, length);

@@ -6,8 +6,8 @@ import io.trireme.store.core.ByteWriter;
 import io.trireme.store.health.HealthReport.Link;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,13 +23,37 @@ public record HealthMessage(String cluster, String sender, List<HealthReport> re
     /** Larger than an Ethernet frame, so that a link that drops large packets fails the probe. */
     static final int BYTES_MIN = 2_048;
 
+    private static final Names<Signal> SIGNALS = new Names<>(Signal.class);
+    private static final Names<Symptom.Kind> KINDS = new Names<>(Symptom.Kind.class);
+
+    /** An enum's names as bytes. They are encoded once, because each probe has dozens of them. */
+    private static final class Names<E extends Enum<E>> {
+        private final Map<E, Bytes> names;
+        private final Map<Bytes, E> values = new HashMap<>();
+
+        Names(Class<E> type) {
+            names = new EnumMap<>(type);
+            for (E value : type.getEnumConstants()) {
+                names.put(value, Bytes.utf8(value.name()));
+                values.put(names.get(value), value);
+            }
+        }
+
+        Bytes of(E value) {
+            return names.get(value);
+        }
+
+        Optional<E> read(ByteReader in) {
+            return Optional.ofNullable(values.get(in.readBytes()));
+        }
+    }
+
     public byte[] encode() {
         var out = new ByteWriter(BYTES_MIN);
         out.writeBytes(Bytes.utf8(cluster)).writeBytes(Bytes.utf8(sender));
         out.writeSize(reports.size());
         reports.forEach(report -> write(out, report));
-        byte[] bytes = out.toBytes().array();
-        return Arrays.copyOf(bytes, Math.max(bytes.length, BYTES_MIN));
+        return out.padTo(BYTES_MIN).toBytes().array();
     }
 
     private static void write(ByteWriter out, HealthReport report) {
@@ -37,7 +61,7 @@ public record HealthMessage(String cluster, String sender, List<HealthReport> re
         out.writeLong(report.ageMillis()).writeLong(report.committed());
         out.writeSize(report.delays().size());
         for (var delay : report.delays().entrySet()) {
-            out.writeBytes(Bytes.utf8(delay.getKey().name())).writeLong(delay.getValue());
+            out.writeBytes(SIGNALS.of(delay.getKey())).writeLong(delay.getValue());
         }
         out.writeSize(report.links().size());
         for (var link : report.links().entrySet()) {
@@ -45,7 +69,7 @@ public record HealthMessage(String cluster, String sender, List<HealthReport> re
             out.writeLong(link.getValue().silenceMillis());
             out.writeLong(link.getValue().roundTripMillis());
         }
-        out.writeBytes(Bytes.utf8(report.symptom().map(one -> one.kind().name()).orElse("")));
+        out.writeBytes(report.symptom().map(one -> KINDS.of(one.kind())).orElse(Bytes.EMPTY));
         out.writeBytes(Bytes.utf8(report.symptom().map(Symptom::cause).orElse("")));
         out.writeByte(report.yields() ? 1 : 0);
     }
@@ -67,7 +91,7 @@ public record HealthMessage(String cluster, String sender, List<HealthReport> re
         long committed = in.readLong();
         Map<Signal, Long> delays = new EnumMap<>(Signal.class);
         for (int left = in.readCount(); left > 0; left--) {
-            Optional<Signal> signal = readName(in, Signal.values());
+            Optional<Signal> signal = SIGNALS.read(in);
             long millis = in.readLong();
             signal.ifPresent(known -> delays.put(known, millis));
         }
@@ -75,19 +99,9 @@ public record HealthMessage(String cluster, String sender, List<HealthReport> re
         for (int left = in.readCount(); left > 0; left--) {
             links.put(in.readBytes().toUtf8(), new Link(in.readLong(), in.readLong()));
         }
-        Optional<Symptom.Kind> kind = readName(in, Symptom.Kind.values());
+        Optional<Symptom.Kind> kind = KINDS.read(in);
         String cause = in.readBytes().toUtf8();
         Optional<Symptom> symptom = kind.map(known -> new Symptom(known, cause));
         return new HealthReport(member, age, committed, delays, links, symptom, in.readByte() != 0);
-    }
-
-    private static <E extends Enum<E>> Optional<E> readName(ByteReader in, E[] values) {
-        String name = in.readBytes().toUtf8();
-        for (E value : values) {
-            if (value.name().equals(name)) {
-                return Optional.of(value);
-            }
-        }
-        return Optional.empty();
     }
 }

@@ -39,6 +39,13 @@ final class HealthMessageTest {
     }
 
     @Test
+    void messageBeyondThePaddingStaysWhole() {
+        var large = new HealthMessage("c".repeat(HealthMessage.BYTES_MIN), "a", MESSAGE.reports());
+
+        assertEquals(large, HealthMessage.decode(large.encode()));
+    }
+
+    @Test
     void signalOfALaterBuildIsIgnored() {
         String later = new String(MESSAGE.encode(), ISO_8859_1).replace("DISK_STALL", "NEW_SIGNAL");
 
