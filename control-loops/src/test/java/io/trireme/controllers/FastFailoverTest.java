@@ -95,6 +95,19 @@ final class FastFailoverTest {
     }
 
     @Test
+    void statusUpdateCountsAsAHeartbeat() throws InterruptedException {
+        assertEquals("ready", pass(7, "b", "c"));
+        Node node = client.resource(Node.class).require("", "a");
+        node.getStatus().getConditions().getFirst().setLastHeartbeatTime(now.toString());
+        Node _ = client.resource(Node.class).updateStatus(node);
+        awaitCaches();
+        nodes.wake("a");
+
+        assertEquals("ready", pass(7.75, "b", "c"));
+        assertEquals("unready", pass(0.25, "b", "c"));
+    }
+
+    @Test
     void settingsReachTheAgentsAsAnnotationsUntilTheyAreUnset() throws InterruptedException {
         assertEquals(
                 Map.of(

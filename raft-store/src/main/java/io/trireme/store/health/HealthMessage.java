@@ -23,15 +23,15 @@ public record HealthMessage(String cluster, String sender, List<HealthReport> re
     /** Larger than an Ethernet frame, so that a link that drops large packets fails the probe. */
     static final int BYTES_MIN = 2_048;
 
-    private static final Names<Signal> SIGNALS = new Names<>(Signal.class);
-    private static final Names<Symptom.Kind> KINDS = new Names<>(Symptom.Kind.class);
+    private static final EnumNames<Signal> SIGNALS = new EnumNames<>(Signal.class);
+    private static final EnumNames<Symptom.Kind> KINDS = new EnumNames<>(Symptom.Kind.class);
 
     /** An enum's names as bytes. They are encoded once, because each probe has dozens of them. */
-    private static final class Names<E extends Enum<E>> {
+    private static final class EnumNames<E extends Enum<E>> {
         private final Map<E, Bytes> names;
         private final Map<Bytes, E> values = new HashMap<>();
 
-        Names(Class<E> type) {
+        EnumNames(Class<E> type) {
             names = new EnumMap<>(type);
             for (E value : type.getEnumConstants()) {
                 names.put(value, Bytes.utf8(value.name()));

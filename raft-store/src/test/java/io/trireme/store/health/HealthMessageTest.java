@@ -39,6 +39,17 @@ final class HealthMessageTest {
     }
 
     @Test
+    void absentSymptomIsTwoEmptyStrings() {
+        var report = new HealthReport("b", 250, 7, Map.of(), Map.of(), Optional.empty(), true);
+        var healthy = new HealthMessage("c", "a", List.of(report));
+
+        assertEquals(
+                "0163016101016200000000000000fa00000000000000070000000001",
+                HexFormat.of().formatHex(healthy.encode()).replaceAll("0+$", ""));
+        assertEquals(healthy, HealthMessage.decode(healthy.encode()));
+    }
+
+    @Test
     void messageBeyondThePaddingStaysWhole() {
         var large = new HealthMessage("c".repeat(HealthMessage.BYTES_MIN), "a", MESSAGE.reports());
 

@@ -63,7 +63,10 @@ final class ScenarioCluster implements AutoCloseable {
     /** The node grace period of the recordings, for tests in which a node stops. */
     static final Duration RECORDED_GRACE = Duration.ofSeconds(10);
 
-    /** For all other tests: a busy machine can delay heartbeats beyond the recorded period. */
+    /**
+     * For all other tests, and also their startup grace period: a busy machine can delay heartbeats
+     * beyond the recorded one.
+     */
     static final Duration LONG_GRACE = Duration.ofHours(1);
 
     private static final Duration START_MAX = Duration.ofMinutes(2);

@@ -41,7 +41,7 @@ import java.util.stream.Stream;
 final class ScenarioReplayTest {
     private static final ConformancePage PAGE = new ConformancePage("ScenarioReplayTest");
 
-    /** Short ones of most controllers, which don't disturb each other in one cluster. */
+    /** Short ones of most controllers. They can share a cluster, and none stops a node. */
     private static final String QUICK =
             "daemonset#3,deployment#1,endpoints#2,garbage-collector#2,garbage-collector#4,job#1,job#4,"
                     + "job#8,namespace#2,replicationcontroller#1,serviceaccount-token-rootca#1";
