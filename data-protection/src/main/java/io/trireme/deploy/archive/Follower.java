@@ -80,6 +80,9 @@ final class Follower {
     private boolean started;
     private boolean outrun;
 
+    /** The files are known to be durable up to this revision. */
+    private long synced;
+
     // Guarded by the lock. The pending changes are those above written, up to seen.
     private final List<ArchivedChange> pending = new ArrayList<>();
     private long pendingBytes;
@@ -154,6 +157,7 @@ final class Follower {
             pendingBytes = 0;
             written = start.last();
             seen = written;
+            synced = written;
             seenAt = start.time();
             flushedNanos = System.nanoTime();
             following = true;
@@ -170,6 +174,9 @@ final class Follower {
                 if (System.nanoTime() - checkedNanos > FLUSH.toNanos()) {
                     checkedNanos = System.nanoTime();
                     fulls.requireRoom(0);
+                    if (store.status().compactionFloor().value() > synced) {
+                        sync();
+                    }
                     if (restartWanted || !files.isIntact() || fulls.isOverLimit() || isPurgeDue()) {
                         break;
                     }
@@ -238,18 +245,23 @@ final class Follower {
         Instant wall = clock.instant().truncatedTo(ChronoUnit.MILLIS);
         Instant now = wall.isAfter(seenAt) || ClockJump.isBack(seenAt, wall) ? wall : seenAt;
         var changes = new ArrayList<ArchivedChange>(events.size());
+        boolean keyringChanged = false;
         for (WatchEvent event : events) {
             if (!heartbeats.isHeartbeat(event)) {
                 changes.add(archived(event, now));
             }
-            if (event.key().startsWith(PastKeys.PREFIX)
-                    || event.key().startsWith(StoreKey.PREFIX)) {
+            keyringChanged |= event.key().startsWith(PastKeys.PREFIX);
+            if (keyringChanged || event.key().startsWith(StoreKey.PREFIX)) {
                 // These changes follow a new key or ask for the present ones.
                 sealer.readAgain();
             }
         }
 
         add(changes, progress.value(), now);
+        if (keyringChanged) {
+            // A rotation compacts the store up to such a change, about a second later.
+            sync();
+        }
         if (!events.isEmpty() && events.size() < BACKLOG_EVENTS) {
             Thread.sleep(GATHER);
         }
@@ -332,6 +344,18 @@ final class Follower {
             pending.clear();
             pendingBytes = 0;
             flushedNanos = System.nanoTime();
+        }
+    }
+
+    /** After a crash, the store cannot repeat the changes that it has compacted. */
+    private void sync() throws IOException {
+        lock.lock();
+        try {
+            flush();
+            files.sync();
+            synced = written;
+        } finally {
+            lock.unlock();
         }
     }
 

@@ -23,7 +23,10 @@ final class LocalArchive {
     private static final long SEGMENT_BYTES = 8 << 20;
     private static final Duration SEGMENT_AGE = Duration.ofMinutes(10);
 
-    /** The store still has what a power cut takes, so a sync need not compete with the log's. */
+    /**
+     * Until it compacts, the store has what a power cut takes. So a sync need not compete with the
+     * log's.
+     */
     private static final Duration SYNC_INTERVAL = Duration.ofSeconds(10);
 
     private final Path directory;
@@ -153,6 +156,20 @@ final class LocalArchive {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Makes all that was appended durable. */
+    void sync() throws IOException {
+        lock.lock();
+        try {
+            if (open != null) {
+                out.getFD().sync();
+                syncPause.restart();
+            }
+        } finally {
+            lock.unlock();
+        }
+        Durable.sync(directory);
     }
 
     /** Records a jump from the archive's end to the time of its next data, if there is one. */

@@ -16,6 +16,8 @@ import io.trireme.store.Transaction;
 import io.trireme.store.memory.ForwardingStore;
 import io.trireme.store.memory.InMemoryStore;
 
+import jdk.jfr.consumer.RecordingStream;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +33,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -127,6 +130,24 @@ final class LocalArchiveTest {
 
             assertEquals(List.of("1", "2", "3"), server.values("/k"));
             assertEquals(1, server.archive.history().spans().size());
+        }
+    }
+
+    @Test
+    void changesAreSyncedOnceTheStoreHasCompactedThem() throws IOException, InterruptedException {
+        try (var server = new TestArchive(directory).start();
+                var recording = new RecordingStream()) {
+            var synced = new CopyOnWriteArrayList<String>();
+            recording.enable("jdk.FileForce").withoutThreshold();
+            recording.onEvent("jdk.FileForce", event -> synced.add(event.getString("path")));
+            recording.startAsync();
+            server.put("/k", "1");
+            Revision floor = server.put("/k", "2");
+            assertEquals(List.of("1", "2"), server.values("/k"));
+
+            server.store.compact(floor);
+
+            TestArchive.await(() -> synced.contains(server.directory().toString()));
         }
     }
 
