@@ -29,7 +29,7 @@ import io.trireme.deploy.join.JoinApi.Machine;
 import io.trireme.deploy.join.JoinApi.ServerSetup;
 import io.trireme.deploy.pki.SharedSecrets;
 import io.trireme.deploy.settings.stored.ConfiguredFiles;
-import io.trireme.store.Members;
+import io.trireme.store.Store;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,7 +59,7 @@ public final class JoinRoutes {
 
     private final ServerConfig config;
 
-    private final Members members;
+    private final Store store;
     private final MemberSteps steps;
     private final ObjectReader objects;
     private final Supplier<ApiClient> system;
@@ -70,14 +70,14 @@ public final class JoinRoutes {
      */
     public JoinRoutes(
             ServerConfig config,
-            Members members,
+            Store store,
             ObjectReader objects,
             Supplier<ApiClient> system,
             InstantSource clock) {
         this.config = config;
 
-        this.members = members;
-        this.steps = new MemberSteps(config, members);
+        this.store = store;
+        this.steps = new MemberSteps(config, store);
         this.objects = objects;
         this.system = system;
         this.clock = clock;
@@ -148,8 +148,10 @@ public final class JoinRoutes {
     private ServerSetup setup(Machine machine, User user) throws IOException {
         requireServerToken(user, machine.proof());
 
+        // An outdated list would let an empty server take the place of a voter.
+        var _ = store.currentRevision();
         var peers = new TreeMap<String, String>();
-        members.all().forEach(member -> peers.put(member.id(), member.address()));
+        store.members().all().forEach(member -> peers.put(member.id(), member.address()));
         if (peers.containsKey(machine.name()) && !machine.resuming()) {
             throw conflict(
                     "the cluster has a server %s; choose another name with --name, or run `trireme store member remove %s` on another server if its data is lost"

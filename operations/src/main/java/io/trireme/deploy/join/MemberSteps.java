@@ -6,6 +6,7 @@ import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.store.Members;
 import io.trireme.store.MembershipOutcome;
+import io.trireme.store.Store;
 
 import java.io.IOException;
 import java.util.Map;
@@ -23,12 +24,14 @@ final class MemberSteps {
     private static final long TURN_SECONDS = 5;
 
     private final ServerConfig config;
+    private final Store store;
     private final Members members;
     private final Semaphore turn = new Semaphore(1, true);
 
-    MemberSteps(ServerConfig config, Members members) {
+    MemberSteps(ServerConfig config, Store store) {
         this.config = config;
-        this.members = members;
+        this.store = store;
+        this.members = store.members();
     }
 
     Map<String, String> add(JoinApi.Member member) throws IOException, InterruptedException {
@@ -107,6 +110,8 @@ final class MemberSteps {
                     ApiStatus.unavailable("a membership change is in progress"));
         }
         try {
+            // Each step first looks at this server's list of members, which must be current.
+            // OFF        var _ = store.currentRevision();
             if (change.get().orElse(null)
                     instanceof MembershipOutcome.Refused(var reason, String message)) {
                 throw switch (reason) {

@@ -256,8 +256,7 @@ public final class Server implements AutoCloseable {
         monitor.checkNodeLossWith(parts.add(new NodeLossSurvey(losses, resources.reader())));
         var system = new CompletableFuture<ApiClient>();
         var admin = new CompletableFuture<ApiClient>();
-        var joins =
-                new JoinRoutes(config, store.members(), resources.reader(), system::join, clock);
+        var joins = new JoinRoutes(config, store, resources.reader(), system::join, clock);
         var history =
                 new HistoryRoutes(
                         archive.history(),

@@ -35,7 +35,7 @@ public final class MembershipSteps implements Feature {
         server.addRoutes(
                 new JoinRoutes(
                                 server.config(),
-                                server.store().members(),
+                                server.store(),
                                 server.objects(),
                                 () -> {
                                     throw new AssertionError("no simulated machine has a node");
