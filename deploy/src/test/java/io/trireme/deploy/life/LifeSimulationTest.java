@@ -24,6 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 /** Lives in memory with fixed seeds. {@link LifeSearchTest} has the long runs. */
 @ExtendWith(Simulated.class)
@@ -156,6 +158,81 @@ final class LifeSimulationTest {
         assertTrue(life.trace().stream().anyMatch(line -> line.contains("join server-2 ends")));
     }
 
+    @Test
+    void powerCutJustAfterARotationLeavesNoGapInTheArchive() throws IOException {
+        List<String> trace =
+                passing(
+                                Life.of(
+                                        alone(
+                                                "rotate-secrets\npower-cut on=1 at=3500ms for=2000ms variant=10")))
+                        .trace();
+
+        assertEquals(
+                List.of("a compaction", "power-cut runs"),
+                events(trace, "a compaction|power-cut runs|missed changes"));
+    }
+
+    @Test
+    void revertedServerDoesNotLetAnEmptyOneReplaceAVoter() throws IOException {
+        Plan plan =
+                PlanText.parse(
+                        """
+                        seed 2700401113
+                        servers 3
+                        round
+                        join on=3 at=0ms variant=700
+                        revert on=1,3 at=1450ms for=3054ms variant=329
+                        """);
+
+        assertEquals(
+                List.of(
+                        "waiting to join",
+                        "revert runs",
+                        "the cluster has a server",
+                        "member remove",
+                        "waiting to join"),
+                events(
+                        passing(Life.of(plan)).trace(),
+                        "waiting to join|revert runs|the cluster has a server|member remove(?= server-3 ends)"));
+    }
+
+    @Test
+    void lossOfAWriteThatOnlyRevertedServersKnewNeedsNoReport() throws IOException {
+        Plan plan =
+                PlanText.parse(
+                        """
+                        seed 2700400565
+                        servers 3
+                        round
+                        rotate-secrets at=670ms variant=999
+                        disk-full on=2 at=961ms for=8983ms variant=935
+                        round
+                        rotate-ca-finish at=0ms variant=156
+                        disk-missing on=3 at=4835ms for=6281ms variant=97
+                        round
+                        restart at=0ms variant=499
+                        bucket-full at=4300ms for=5568ms variant=770
+                        revert on=2,3 at=181ms for=3025ms variant=740
+                        renew-certificates on=3 at=3626ms variant=115
+                        """);
+
+        passing(Life.of(plan));
+    }
+
+    @Test
+    void serversThatAMajorityRevertLeavesOutAreReplacedTogether() throws IOException {
+        passing(
+                Life.of(
+                        PlanText.parse(
+                                """
+                                seed 2700401199
+                                servers 5
+                                round
+                                replace on=2 at=0ms variant=495
+                                revert on=3,4,5 at=733ms for=7108ms variant=973
+                                """)));
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -172,6 +249,14 @@ final class LifeSimulationTest {
             })
     void checksWaitForAnArchiveThatIsLate(String plan) throws IOException {
         passing(Life.of(PlanText.parse(plan)));
+    }
+
+    private static List<String> events(List<String> trace, String pattern) {
+        return Pattern.compile(pattern)
+                .matcher(String.join("\n", trace))
+                .results()
+                .map(MatchResult::group)
+                .toList();
     }
 
     private static Plan alone(String step) {

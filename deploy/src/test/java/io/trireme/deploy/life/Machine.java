@@ -5,6 +5,7 @@ import io.trireme.deploy.host.rotation.KubeconfigRenewal;
 import io.trireme.deploy.host.settings.SettingsRestart;
 import io.trireme.deploy.host.upgrade.UpgradeExtension;
 import io.trireme.deploy.install.MachineFiles;
+import io.trireme.deploy.life.data.DiskSteps;
 import io.trireme.deploy.life.runtime.Hardware;
 import io.trireme.deploy.life.runtime.SimulatedProcess;
 
@@ -122,6 +123,11 @@ public final class Machine implements Hardware {
         for (World.DiskFault fault : world.diskFaults()) {
             fault.sync(this, file);
         }
+    }
+
+    @Override
+    public void syncStream() throws IOException {
+        world.feature(DiskSteps.class).syncSegments(this);
     }
 
     @Override

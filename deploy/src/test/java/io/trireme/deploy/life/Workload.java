@@ -1,5 +1,7 @@
 package io.trireme.deploy.life;
 
+import com.google.common.collect.Maps;
+
 import io.trireme.apiserver.registry.cache.StorePages;
 import io.trireme.chaos.life.check.Observation;
 import io.trireme.chaos.life.plan.Round;
@@ -18,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
 
@@ -29,6 +32,7 @@ public final class Workload implements Feature {
     private static final List<String> KINDS = List.of("ConfigMap", "Secret");
 
     private final World world;
+    private final Map<String, Long> revisions = new TreeMap<>();
     private int count;
     private int inFlight;
     private int period;
@@ -97,9 +101,15 @@ public final class Workload implements Feature {
         boolean acknowledged =
                 result.state() == Future.State.SUCCESS && result.resultNow().succeeded();
         if (acknowledged) {
+            revisions.put(key, result.resultNow().revision().value());
             world.observe(new Observation.Write(key, value, sent, world.now()));
         }
         return acknowledged;
+    }
+
+    /** The keys of the acknowledged writes above a revision. */
+    public Set<String> keysAfter(long revision) {
+        return Maps.filterValues(revisions, own -> own > revision).keySet();
     }
 
     private static String prefix(String kind) {

@@ -6,6 +6,7 @@ import io.trireme.chaos.life.check.Observation.PossibleLoss;
 import io.trireme.chaos.life.check.Observation.RestoreFailed;
 import io.trireme.chaos.life.check.Observation.Restored;
 import io.trireme.chaos.life.check.Observation.ServerStates;
+import io.trireme.chaos.life.check.Observation.Unwitnessed;
 import io.trireme.chaos.life.check.Observation.Write;
 
 import java.util.ArrayList;
@@ -78,6 +79,9 @@ final class Durability {
         List<PossibleLoss> causes = possibleLosses(seen, write);
         if (causes.isEmpty()) {
             return Optional.of("lacks acknowledged writes");
+        }
+        if (seen.all(Unwitnessed.class).anyMatch(new Unwitnessed(write.key())::equals)) {
+            return Optional.empty();
         }
         // A report from before the write is about an earlier loss.
         return seen.all(LossReport.class)

@@ -25,6 +25,9 @@ public interface Observation {
      */
     record PossibleLoss(String step, Duration from, Duration until) implements Observation {}
 
+    /** A write that no server, node or off-site archive knew after a revert. */
+    record Unwitnessed(String key) implements Observation {}
+
     /** Trireme's own statement that it abandoned a history, from a command or from the status. */
     record LossReport(Duration at, String text) implements Observation {}
 

@@ -16,6 +16,7 @@ import io.trireme.chaos.life.check.Observation.ServerStates;
 import io.trireme.chaos.life.check.Observation.Status;
 import io.trireme.chaos.life.check.Observation.Unrecovered;
 import io.trireme.chaos.life.check.Observation.Usage;
+import io.trireme.chaos.life.check.Observation.Unwitnessed;
 import io.trireme.chaos.life.check.Observation.Write;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -81,6 +82,17 @@ final class CheckerTest {
                         new PossibleLoss("revert", at(4), at(8)),
                         state(FIRST)));
         assertEquals("", check(new LossReport(at(9), "abandoned")));
+    }
+
+    @Test
+    void onlyTheLossOfAnUnwitnessedWriteNeedsNoReport() {
+        assertEquals(
+                "writes: s1 lacks acknowledged writes: b",
+                check(new Unwitnessed("b"), state(FIRST)));
+        assertEquals("", check(new PossibleLoss("revert", at(0), at(8))));
+        assertEquals(
+                "writes: s1 lost writes to revert, and nothing reported it: a",
+                check(state(Map.of())));
     }
 
     @Test

@@ -172,6 +172,15 @@ public final class Bucket implements Feature {
         return mount.resolve(directory);
     }
 
+    /** The last revision in that directory, also while the bucket is down. */
+    long lastRevision() throws IOException {
+        return ArchiveSource.stretches(new ArchiveUrl.Directory(objects().resolve(directory)))
+                .stream()
+                .mapToLong(ArchiveSource.Stretch::lastRevision)
+                .max()
+                .orElse(0);
+    }
+
     /** Notes that the cluster's history may have two continuations from now on. */
     void allowForks() {
         forked = true;

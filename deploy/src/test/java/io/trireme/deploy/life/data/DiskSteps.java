@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -35,6 +36,7 @@ public final class DiskSteps implements Feature {
             List.of("log_", "rows", "raft-meta.conf", "raft-meta");
     private final World world;
     private final Set<Path> unsynced = new TreeSet<>();
+    private final Map<Path, Long> syncedBytes = new TreeMap<>();
     private Optional<Machine> full = Optional.empty();
     private final World.DiskFault pageCache =
             new World.DiskFault() {
@@ -190,7 +192,7 @@ public final class DiskSteps implements Feature {
         context.hold();
     }
 
-    private static Stream<Path> files(Path directory) {
+    static Stream<Path> files(Path directory) {
         return Streams.stream(MoreFiles.fileTraverser().breadthFirst(directory))
                 .filter(Files::isRegularFile)
                 .sorted();
@@ -218,6 +220,17 @@ public final class DiskSteps implements Feature {
         }
     }
 
+    /** Notes the sizes of the archive's open segments, the only streams that outlast a sync. */
+    public void syncSegments(Machine machine) throws IOException {
+        for (Path file : files(machine.root()).filter(DiskSteps::isSegment).toList()) {
+            syncedBytes.put(file, Files.size(file));
+        }
+    }
+
+    private static boolean isSegment(Path file) {
+        return file.getFileName().toString().startsWith("open-");
+    }
+
     /** Files that were not synced lose their end. Names and the models' own files are durable. */
     private void cutPower(StepContext context) throws IOException, InterruptedException {
         world.diskFaults().remove(pageCache);
@@ -225,17 +238,14 @@ public final class DiskSteps implements Feature {
             machine.powerOff();
             for (Path file : files(machine.root()).toList()) {
                 String name = file.getFileName().toString();
-                if (name.startsWith("open-")
+                if (isSegment(file)
                         || (unsynced.contains(file)
                                 && !name.equals("server.yaml")
                                 && DAMAGED_FILES.stream().noneMatch(name::startsWith))) {
-                    Files.write(
-                            file,
-                            Arrays.copyOf(
-                                    Files.readAllBytes(file),
-                                    (int)
-                                            (Files.size(file)
-                                                    * world.scheduler().random().nextDouble())));
+                    long size = Files.size(file);
+                    long safe = Math.min(size, syncedBytes.getOrDefault(file, 0L));
+                    double kept = safe + (size - safe) * world.scheduler().random().nextDouble();
+                    Files.write(file, Arrays.copyOf(Files.readAllBytes(file), (int) kept));
                     context.log("cuts " + file);
                 }
             }

@@ -33,6 +33,7 @@ public final class MachineAccidents implements Feature {
                     Duration.ofDays(8),
                     Duration.ofSeconds(-30));
     private final World world;
+    private Optional<Witnesses> witnesses = Optional.empty();
     private boolean clockStepped;
 
     public MachineAccidents(World world) {
@@ -79,6 +80,9 @@ public final class MachineAccidents implements Feature {
                                                 && !reverted.contains(one)
                                                 && context.planned().variant() % 4 > 0)
                         .toList();
+        if (majority) {
+            witnesses = Optional.of(Witnesses.before(world, reverted));
+        }
         late.forEach(Machine::powerOff);
         for (Machine machine : reverted) {
             machine.powerOff();
@@ -98,6 +102,12 @@ public final class MachineAccidents implements Feature {
             Thread.sleep(10);
         }
         late.forEach(Machine::powerOn);
+    }
+
+    @Override
+    public void observe() {
+        witnesses.ifPresent(known -> known.observe(world));
+        witnesses = Optional.empty();
     }
 
     /**

@@ -11,6 +11,7 @@ import io.trireme.store.ratis.files.RepairRecord;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -89,11 +90,8 @@ public final class Manual implements Feature {
     public void repair() throws IOException {
         waitingSince = waitingSince.or(() -> Optional.of(world.now()));
         boolean overdue = world.now().compareTo(waitingSince.get().plus(PATIENCE)) > 0;
-        // No other server can join while there is a learner.
-        for (Machine machine :
-                world.members().stream()
-                        .sorted(Comparator.comparing(one -> !isLearner(one)))
-                        .toList()) {
+        var replaced = new ArrayList<Machine>();
+        for (Machine machine : world.members()) {
             String failure = machine.serverUnit().findFailure().map(Throwable::toString).orElse("");
             if (failure.contains("may be the last copy of acknowledged writes")) {
                 world.observe(new Observation.LossReport(world.now(), failure));
@@ -109,9 +107,23 @@ public final class Manual implements Feature {
                     && (overdue
                             || !Commands.isInstalled(machine)
                             || failure.contains("leave --force"))) {
-                rejoin(machine, leader.get());
+                if (remove(machine, leader.get())) {
+                    commands.wipe(machine);
+                    replaced.add(machine);
+                }
             } else if (allows(Remedy.RESTART) && Commands.isInstalled(machine)) {
                 machine.serverUnit().start();
+            }
+        }
+        // No server can join while there is a learner, or a voter that does not respond.
+        for (Machine machine : replaced) {
+            Optional<ServerProcess> leader = findLeader();
+            if (leader.isPresent()) {
+                world.administrator()
+                        .run(
+                                "join " + machine,
+                                machine,
+                                () -> commands.join(machine, leader.get().machine()));
             }
         }
         if (overdue && allows(Remedy.RECOVER) && findLeader().isEmpty()) {
@@ -120,16 +132,9 @@ public final class Manual implements Feature {
         waitingSince = waitingSince.filter(_ -> !overdue);
     }
 
-    private boolean isLearner(Machine machine) {
-        return findLeader()
-                .flatMap(leader -> findListed(machine, leader))
-                .filter(Members.Member::learner)
-                .isPresent();
-    }
-
-    private void rejoin(Machine machine, ServerProcess leader) throws IOException {
+    private boolean remove(Machine machine, ServerProcess leader) {
         Optional<Members.Member> listed = findListed(machine, leader);
-        if (listed.isEmpty()
+        return listed.isEmpty()
                 || world.administrator()
                         .run(
                                 "member remove " + machine,
@@ -138,14 +143,7 @@ public final class Manual implements Feature {
                                                 leader.machine(),
                                                 "remove",
                                                 machine.name(),
-                                                listed.get().address()))) {
-            commands.wipe(machine);
-            world.administrator()
-                    .run(
-                            "join " + machine,
-                            machine,
-                            () -> commands.join(machine, leader.machine()));
-        }
+                                                listed.get().address()));
     }
 
     private static Optional<Members.Member> findListed(Machine machine, ServerProcess leader) {

@@ -191,7 +191,8 @@ public final class FileCalls {
     }
 
     @Replaces("java.io.FileDescriptor")
-    public static void sync(FileDescriptor file) {
+    public static void sync(FileDescriptor file) throws IOException {
+        SimulatedProcess.current().hardware().syncStream();
         SimulatedProcess.current().wrote("write a stream");
     }
 }

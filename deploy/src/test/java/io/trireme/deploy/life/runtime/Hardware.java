@@ -19,5 +19,8 @@ public interface Hardware {
     /** Runs in place of an fsync. */
     default void sync(Path file) throws IOException {}
 
+    /** Runs in place of the fsync of a stream, whose file is unknown. */
+    default void syncStream() throws IOException {}
+
     default void moved(Path source, Path target) {}
 }
