@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.reflect.Reflection;
+
 import io.trireme.deploy.address.Membership;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.Issued;
 import io.trireme.store.Bytes;
+import io.trireme.store.Members;
 import io.trireme.store.Store;
 import io.trireme.store.StoreException;
 import io.trireme.store.StoreStatus;
@@ -26,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /** {@code set-address}, with members in this process. */
@@ -92,7 +96,7 @@ final class SetAddressIT {
     }
 
     @Test
-    void onlyServerMovesWhileItIsStopped() throws IOException {
+    void onlyServerMovesWhileItIsStopped() throws Exception {
         try (var members = LocalMembers.of(directory, 1)) {
             awaitWrite(members.open("server-1"));
             members.close("server-1");
@@ -121,11 +125,27 @@ final class SetAddressIT {
                             .containsAll(List.of(NEW, "10.0.0.1")));
             RatisStore store = members.open("server-1");
             awaitWrite(store);
-            Membership.recordOwnAddress(config("server-1"), store.members());
-            var member = store.members().all().getFirst();
-            assertEquals(config("server-1").raftBind().toString(), member.address());
+            ServerConfig moved = config("server-1");
+            try (var _ = Membership.startRecordingOwnAddress(moved, failingOnce(store.members()))) {
+                await().atMost(Duration.ofMinutes(1))
+                        .until(
+                                () -> store.members().all().getFirst().address(),
+                                moved.raftBind().toString()::equals);
+            }
             awaitWrite(store);
         }
+    }
+
+    private static Members failingOnce(Members real) {
+        var failed = new AtomicBoolean();
+        return Reflection.newProxy(
+                Members.class,
+                (_, method, arguments) -> {
+                    if (method.getName().equals("update") && !failed.getAndSet(true)) {
+                        throw new StoreException.OutcomeUnknown("the change timed out", null);
+                    }
+                    return method.invoke(real, arguments);
+                });
     }
 
     @Test

@@ -6,9 +6,9 @@ import io.trireme.deploy.admin.ServerDiscovery.Server;
 import io.trireme.deploy.config.DefaultRoute;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.loop.RetryLoop;
 import io.trireme.store.Members;
 import io.trireme.store.MembershipOutcome;
-import io.trireme.store.StoreException;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.membership.MemberAddresses;
 
@@ -137,28 +137,38 @@ public final class Membership {
                 .equals(List.of(name));
     }
 
+    /** Repeats {@link #recordOwnAddress} until it succeeds, or the result is closed. */
+    public static AutoCloseable startRecordingOwnAddress(ServerConfig config, Members members) {
+        var loop =
+                new RetryLoop(
+                        "own-address",
+                        "new peer address not recorded; will retry",
+                        Duration.ofSeconds(1),
+                        () -> {
+                            recordOwnAddress(config, members);
+                            return Duration.ofDays(1);
+                        });
+        if (hasMovedAlone(config, members.all())) {
+            loop.start();
+        }
+        return loop;
+    }
+
     /** Lets the only voter record its configured address, which nobody can do while it is down. */
     public static void recordOwnAddress(ServerConfig config, Members members) {
+        if (hasMovedAlone(config, members.all())
+                && members.update(config.name(), config.raftBind().toString())
+                        instanceof MembershipOutcome.Refused refused) {
+            log.atWarn().addKeyValue("reason", refused.sentence()).log("new peer address rejected");
+        }
+    }
+
+    private static boolean hasMovedAlone(ServerConfig config, List<Members.Member> members) {
         HostPort bind = config.raftBind();
         var spellings =
                 List.of(bind.toString(), bind.socketAddress().getHostString() + ":" + bind.port());
-        List<Members.Member> all = members.all();
-        if (!isOnlyVoter(config.name(), all)
-                || bind.isEverywhere()
-                || all.stream().anyMatch(member -> spellings.contains(member.address()))) {
-            return;
-        }
-        try {
-            if (members.update(config.name(), bind.toString())
-                    instanceof MembershipOutcome.Refused refused) {
-                log.atWarn()
-                        .addKeyValue("reason", refused.sentence())
-                        .log("new peer address rejected");
-            }
-        } catch (StoreException e) {
-            log.atWarn()
-                    .setCause(e)
-                    .log("new peer address not recorded; the next start tries again");
-        }
+        return isOnlyVoter(config.name(), members)
+                && !bind.isEverywhere()
+                && members.stream().noneMatch(member -> spellings.contains(member.address()));
     }
 }

@@ -375,9 +375,9 @@ public final class Server implements AutoCloseable {
                                     founding.record();
                                     backups.serverIsReady();
                                     firstReady.complete(null);
-                                    Membership.recordOwnAddress(config, store.members());
                                     return resources.advertise();
                                 },
+                                () -> Membership.startRecordingOwnAddress(config, store.members()),
                                 () -> new KnownPeers(config).follow(store.members()),
                                 () ->
                                         UnhealthyEndpoints.start(

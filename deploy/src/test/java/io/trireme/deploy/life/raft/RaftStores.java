@@ -62,7 +62,9 @@ public record RaftStores() implements Stores {
     public void start(ServerProcess server) {
         server.whenReady(
                 () -> {
-                    Membership.recordOwnAddress(server.config(), server.store().members());
+                    server.own(
+                            Membership.startRecordingOwnAddress(
+                                    server.config(), server.store().members()));
                     server.own(new KnownPeers(server.config()).follow(server.store().members()));
                     server.own(
                             new Timeline(server.store(), server.config().clusterId())
