@@ -233,6 +233,26 @@ final class LifeSimulationTest {
                                 """)));
     }
 
+    @Test
+    void statusReportsAServerThatAnUpgradeMissedDuringItsSelfRepair() throws IOException {
+        passing(
+                Life.of(
+                        PlanText.parse(
+                                """
+                                seed 2700500482
+                                servers 3
+                                round
+                                upgrade-abort at=0ms variant=426
+                                command-twice at=1519ms for=7556ms variant=344
+                                pause on=3 at=3898ms for=2814ms variant=109
+                                kill on=2,3 at=3041ms for=9740ms variant=440
+                                round
+                                upgrade at=0ms variant=491
+                                disk-damaged on=1 at=4330ms for=9364ms variant=178
+                                partition on=2 at=4121ms for=6324ms variant=465
+                                """)));
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -188,10 +188,7 @@ public final class Rolling implements Feature {
                         .anyMatch(id::equals);
     }
 
-    /**
-     * Whether a machine or the store has gone back in time. Nothing else excuses servers that
-     * differ.
-     */
+    /** Whether a machine or the store has gone back in time. */
     boolean wentBack() {
         return reverts || losses != world.possibleLosses();
     }
@@ -203,9 +200,13 @@ public final class Rolling implements Feature {
         resumptions = 0;
     }
 
-    /** Runs the command that the status recommends for a problem, if the round excuses it. */
+    /**
+     * Runs the command that the status recommends for a problem. Servers may differ only if one
+     * went back, or was no member during its self-repair when the operation was planned.
+     */
     void remedy(String problem, Work command) {
-        if (wentBack() && reports(problem)) {
+        if ((wentBack() || world.servers().stream().anyMatch(one -> servers.get(one).wasLeftOut()))
+                && reports(problem)) {
             before = Optional.empty();
             world.administrator().run("for " + problem, command);
         }

@@ -19,6 +19,8 @@ import io.trireme.deploy.settings.SettingsOperation;
 import io.trireme.deploy.settings.SettingsRoute;
 import io.trireme.deploy.status.SimulatedView;
 import io.trireme.deploy.upgrade.Upgrades;
+import io.trireme.store.ratis.files.DataFolder;
+import io.trireme.store.ratis.files.LastRepair;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -93,6 +95,15 @@ final class ServerOperations {
 
     Optional<OperationStatus> findStatus() {
         return operations.findStatus();
+    }
+
+    /** Whether it has repaired itself, and the last operation has no task for it. */
+    boolean wasLeftOut() {
+        return LastRepair.find(DataFolder.existing(server.config().dataDir())).isPresent()
+                && operations.find().stream()
+                        .flatMap(one -> one.plan().steps().stream())
+                        .noneMatch(step -> step.task().machine().equals(server.name()))
+                && operations.find().isPresent();
     }
 
     private boolean isChangingSettings() {
