@@ -24,6 +24,8 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -200,22 +202,41 @@ public final class GroupStatus {
         };
     }
 
-    /** The time since the last contact with the leader or, on the leader, with a majority. */
+    /** The time since the last contact with the leader or, on the leader, with a quorum. */
     public Duration lastContact(RoleInfoProto role) throws IOException {
         if (role.hasLeaderInfo()) {
-            RaftConfiguration members = division().getRaftConf();
-            List<Long> elapsed =
-                    role.getLeaderInfo().getFollowerInfoList().stream()
-                            .filter(follower -> votes(members, id(follower)))
-                            .map(ServerRpcProto::getLastRpcElapsedTimeMs)
-                            .sorted()
-                            .toList();
-            int needed = (elapsed.size() + 1) / 2;
-            Duration age = Duration.ofMillis(needed == 0 ? 0 : elapsed.get(needed - 1));
+            Duration age =
+                    quorumContact(
+                            division().getRaftConf(), role.getLeaderInfo().getFollowerInfoList());
             history.contact(age);
             return age;
         }
         return history.findContactAge().orElseGet(history::uptime);
+    }
+
+    /** During a membership change, a quorum is a majority of the old voters and of the new ones. */
+    static Duration quorumContact(RaftConfiguration members, List<ServerRpcProto> followers) {
+        return Duration.ofMillis(
+                Math.max(
+                        majorityContactMillis(members.getCurrentPeers(), followers),
+                        majorityContactMillis(members.getPreviousPeers(), followers)));
+    }
+
+    private static long majorityContactMillis(
+            Collection<RaftPeer> voters, List<ServerRpcProto> followers) {
+        // The leader is not among the followers, and keeps its 0.
+        long[] elapsed = new long[voters.size()];
+        int next = 0;
+        for (RaftPeer voter : voters) {
+            for (ServerRpcProto follower : followers) {
+                if (follower.getId().getId().equals(voter.getId().toByteString())) {
+                    elapsed[next] = follower.getLastRpcElapsedTimeMs();
+                }
+            }
+            next++;
+        }
+        Arrays.sort(elapsed);
+        return voters.isEmpty() ? 0 : elapsed[elapsed.length / 2];
     }
 
     private List<StoreStatus.Peer> peers(DivisionInfo info, RoleInfoProto role, long applied)
