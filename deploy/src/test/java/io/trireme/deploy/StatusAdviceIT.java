@@ -9,6 +9,7 @@ import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.CertificateRenewal;
 import io.trireme.deploy.server.Server;
 import io.trireme.store.Bytes;
+import io.trireme.store.Store;
 import io.trireme.store.StoreException;
 import io.trireme.store.Transaction;
 
@@ -26,6 +27,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The remedy that {@code status} names for a server without its disk or its address. */
 @Timeout(300)
@@ -55,21 +59,52 @@ final class StatusAdviceIT {
     }
 
     /** With {@code --config}, the command expects the same API port on all servers. */
-    private void giveSecondServerItsOwnHost() throws IOException {
-        ServerConfig second = config(2);
-        String api = "127.0.0.2:" + config(1).apiBind().port();
-        for (Path file : List.of(file(1), file(2))) {
+    private void giveEachServerItsOwnHost(int servers) throws IOException {
+        for (int server = 2; server <= servers; server++) {
+            move(server, "127.0.0." + server, IntStream.rangeClosed(1, servers).toArray());
+        }
+    }
+
+    /** Edits a server's addresses in the configurations of the given servers. */
+    private void move(int server, String host, int... configurations) throws IOException {
+        ServerConfig before = config(server);
+        String api = host + ":" + config(1).apiBind().port();
+        for (int other : configurations) {
             Files.writeString(
-                    file,
-                    Files.readString(file)
+                    file(other),
+                    Files.readString(file(other))
                             .replace(
-                                    second.raftBind().toString(),
-                                    "127.0.0.2:" + second.raftBind().port())
-                            .replace(second.apiBind().toString(), api));
+                                    before.raftBind().toString(),
+                                    host + ":" + before.raftBind().port())
+                            .replace(before.apiBind().toString(), api));
         }
-        for (var renewal : CertificateRenewal.of(second)) {
-            renewal.renew(List.of("127.0.0.2"), Instant.now());
+        for (var renewal : CertificateRenewal.of(before)) {
+            renewal.renew(List.of(host), Instant.now());
         }
+    }
+
+    private static void awaitWrite(Store store) {
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .ignoreExceptionsInstanceOf(StoreException.class)
+                .untilAsserted(
+                        () -> store.commit(Transaction.put(Bytes.utf8("/key"), Bytes.EMPTY)));
+    }
+
+    private Server open(int server) throws IOException {
+        return Server.open(config(server), InstantSource.system(), new SecureRandom());
+    }
+
+    private void awaitStatus(int server, Predicate<String> expected) {
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(2))
+                .until(
+                        () -> {
+                            var command = new CommandRun();
+                            var _ = command.run("status", "--config=" + file(server));
+                            return command.out.toString();
+                        },
+                        expected);
     }
 
     private static void assertOnlyRemedy(String remedy, String status) {
@@ -114,23 +149,47 @@ final class StatusAdviceIT {
     }
 
     @Test
+    void serverAtAnAddressThatTheClusterLacksIsToldToRecordIt() throws IOException {
+        try (var members = LocalMembers.of(directory, 3)) {
+            giveEachServerItsOwnHost(3);
+            Stream.of("server-1", "server-2", "server-3")
+                    .map(members::open)
+                    .toList()
+                    .forEach(StatusAdviceIT::awaitWrite);
+        }
+        move(3, "127.0.0.4", 3);
+
+        try (var _ = open(1);
+                var _ = open(2)) {
+            awaitStatus(1, status -> status.startsWith("Degraded"));
+            try (var _ = open(3)) {
+                awaitStatus(3, status -> status.contains("trireme set-address 127.0.0.4"));
+
+                var command = new CommandRun();
+                assertEquals(
+                        0,
+                        command.run("set-address", "127.0.0.4", "--config=" + file(3)),
+                        command.err::toString);
+
+                awaitStatus(3, status -> status.startsWith("Healthy"));
+            }
+        }
+    }
+
+    @Test
     void serverThatRespondsWithoutItsDiskCountsAsLost() throws IOException {
         try (var members = LocalMembers.of(directory, 2)) {
-            giveSecondServerItsOwnHost();
+            giveEachServerItsOwnHost(2);
             var store = members.open("server-1");
             var _ = members.open("server-2");
-            Awaitility.await()
-                    .atMost(Duration.ofMinutes(1))
-                    .ignoreExceptionsInstanceOf(StoreException.class)
-                    .untilAsserted(
-                            () -> store.commit(Transaction.put(Bytes.utf8("/key"), Bytes.EMPTY)));
+            awaitWrite(store);
         }
         recordEarlierRun(1);
         recordEarlierRun(2);
         Files.move(config(2).dataDir(), directory.resolve("unmounted"));
 
-        try (var _ = Server.open(config(1), InstantSource.system(), new SecureRandom());
-                var _ = Server.open(config(2), InstantSource.system(), new SecureRandom())) {
+        try (var _ = open(1);
+                var _ = open(2)) {
             assertOnlyRemedy("mount its disk", status(2, "--timeout=60s"));
             String survivor = status(1, "--timeout=60s");
             assertTrue(

@@ -234,6 +234,22 @@ final class LifeSimulationTest {
     }
 
     @Test
+    void moveThatARevertUndidCanBeRepeated() throws IOException {
+        passing(
+                Life.of(
+                        PlanText.parse(
+                                """
+                                seed 2700500535
+                                servers 3
+                                round
+                                restore at=0ms variant=616
+                                round
+                                new-address on=3 at=0ms variant=412
+                                revert on=1,2 at=4365ms for=8501ms variant=576
+                                """)));
+    }
+
+    @Test
     void statusReportsAServerThatAnUpgradeMissedDuringItsSelfRepair() throws IOException {
         passing(
                 Life.of(

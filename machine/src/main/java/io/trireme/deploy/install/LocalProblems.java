@@ -1,6 +1,7 @@
 package io.trireme.deploy.install;
 
 import io.trireme.api.names.IpAddress;
+import io.trireme.deploy.address.Membership;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.AdminKubeconfig;
@@ -11,6 +12,7 @@ import io.trireme.deploy.recovery.Founding;
 import io.trireme.deploy.recovery.StoreReplacement;
 import io.trireme.deploy.report.Problem;
 import io.trireme.deploy.status.ClusterStatus;
+import io.trireme.deploy.status.ServerStatus;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.Enrollment;
@@ -47,7 +49,9 @@ public record LocalProblems(ServerConfig server) {
                                     obstacles.add(
                                             Problem.error("data-directory-linked", text, "")));
         }
-        if (!receivesData(status) && lacksStore() && new Founding(server).hasHappened()) {
+        // A running server without data gets it from the leader, when it joins or repairs itself.
+        Optional<ServerStatus> running = findRunning(status);
+        if (running.isEmpty() && lacksStore() && new Founding(server).hasHappened()) {
             obstacles.add(
                     Problem.error(
                                     "store-missing",
@@ -68,15 +72,35 @@ public record LocalProblems(ServerConfig server) {
                                     obstacles.add(
                                             Problem.error("address-lost", problem + allMoved, "")));
         }
+        if (running.isPresent() && !running.get().ready()) {
+            findUnrecordedAddress().ifPresent(obstacles::add);
+        }
         return obstacles;
     }
 
-    /** A running server without data gets it from the leader, when it joins or repairs itself. */
-    private boolean receivesData(ClusterStatus status) {
-        return status.hasQuorum()
-                && status.servers().stream()
-                        .anyMatch(
-                                one -> one.name().equals(server.name()) && one.raft().isPresent());
+    /** This server, if it runs and the cluster has a quorum. */
+    private Optional<ServerStatus> findRunning(ClusterStatus status) {
+        return status.servers().stream()
+                .filter(one -> one.name().equals(server.name()) && one.raft().isPresent())
+                .filter(_ -> status.hasQuorum())
+                .findFirst();
+    }
+
+    /** The configuration was edited by hand, or a revert of the other servers undid a move. */
+    private Optional<Problem> findUnrecordedAddress() {
+        return Membership.findOutdatedAddress(server, Membership.known(server))
+                .map(
+                        recorded ->
+                                Problem.error(
+                                                "address-not-recorded",
+                                                "%s listens on %s, but the cluster has recorded the address %s for it"
+                                                        .formatted(
+                                                                server.name(),
+                                                                server.raftBind(),
+                                                                recorded),
+                                                "sudo trireme set-address "
+                                                        + server.raftBind().host())
+                                        .on(server.name()));
     }
 
     /** A server with peers claims an empty directory while it waits for them. */

@@ -164,11 +164,20 @@ public final class Membership {
     }
 
     private static boolean hasMovedAlone(ServerConfig config, List<Members.Member> members) {
+        return isOnlyVoter(config.name(), members)
+                && findOutdatedAddress(config, members).isPresent();
+    }
+
+    /** The address at which the members list this server, if it is not the configured one. */
+    public static Optional<String> findOutdatedAddress(
+            ServerConfig config, List<Members.Member> members) {
         HostPort bind = config.raftBind();
         var spellings =
                 List.of(bind.toString(), bind.socketAddress().getHostString() + ":" + bind.port());
-        return isOnlyVoter(config.name(), members)
-                && !bind.isEverywhere()
-                && members.stream().noneMatch(member -> spellings.contains(member.address()));
+        return members.stream()
+                .filter(member -> member.id().equals(config.name()))
+                .map(Members.Member::address)
+                .filter(address -> !bind.isEverywhere() && !spellings.contains(address))
+                .findFirst();
     }
 }

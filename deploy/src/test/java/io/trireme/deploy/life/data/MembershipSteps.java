@@ -4,6 +4,7 @@ import io.trireme.chaos.life.Step;
 import io.trireme.chaos.life.StepContext;
 import io.trireme.chaos.life.plan.StepTypes;
 import io.trireme.deploy.address.AddressChange;
+import io.trireme.deploy.address.Membership;
 import io.trireme.deploy.join.JoinRoutes;
 import io.trireme.deploy.life.Feature;
 import io.trireme.deploy.life.Machine;
@@ -137,9 +138,15 @@ public final class MembershipSteps implements Feature {
 
     private void finishMove(StepContext context) {
         Machine machine = target(context);
-        if (machine.findServer().filter(ServerProcess::isReady).isEmpty()) {
+        if (machine.findServer().filter(MembershipSteps::hasMoved).isEmpty()) {
             world.administrator().runWithRetry("set-address", machine, () -> setAddress(machine));
         }
+    }
+
+    private static boolean hasMoved(ServerProcess server) {
+        return server.isReady()
+                && Membership.findOutdatedAddress(server.config(), server.store().members().all())
+                        .isEmpty();
     }
 
     private void setAddress(Machine machine) throws IOException, InterruptedException {
