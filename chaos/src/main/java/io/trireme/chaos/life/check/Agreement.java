@@ -3,6 +3,7 @@ package io.trireme.chaos.life.check;
 import io.trireme.chaos.life.check.Observation.FencedWrites;
 import io.trireme.chaos.life.check.Observation.Leader;
 import io.trireme.chaos.life.check.Observation.PossibleLoss;
+import io.trireme.chaos.life.check.Observation.Reverted;
 import io.trireme.chaos.life.check.Observation.ServerStates;
 
 import java.util.ArrayList;
@@ -54,7 +55,8 @@ final class Agreement {
             Leader earlier = holders.put(term, leader);
             if (earlier != null
                     && !earlier.server().equals(leader.server())
-                    && !abandonedBetween(seen, earlier, leader)) {
+                    && !abandonedBetween(seen, earlier, leader)
+                    && !revertedBetween(seen, earlier, leader)) {
                 violations.add(earlier.server() + " and " + leader.server() + " both led " + term);
             }
         }
@@ -68,6 +70,17 @@ final class Agreement {
                         loss ->
                                 earlier.at().compareTo(loss.until()) <= 0
                                         && later.at().compareTo(loss.from()) >= 0);
+    }
+
+    /** A reverted Raft leader has forgotten its own vote, and may give it to another server. */
+    private static boolean revertedBetween(Observations seen, Leader earlier, Leader later) {
+        return earlier.role().equals("store")
+                && seen.all(Reverted.class)
+                        .anyMatch(
+                                revert ->
+                                        revert.server().equals(earlier.server())
+                                                && earlier.at().compareTo(revert.at()) <= 0
+                                                && later.at().compareTo(revert.at()) >= 0);
     }
 
     private static Optional<String> findOverlap(FencedWrites writes) {

@@ -25,6 +25,9 @@ public interface Observation {
      */
     record PossibleLoss(String step, Duration from, Duration until) implements Observation {}
 
+    /** A server whose disk went back to a snapshot. */
+    record Reverted(String server, Duration at) implements Observation {}
+
     /** A write that no server, node or off-site archive knew after a revert. */
     record Unwitnessed(String key) implements Observation {}
 

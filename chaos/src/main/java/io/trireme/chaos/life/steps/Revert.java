@@ -3,6 +3,7 @@ package io.trireme.chaos.life.steps;
 import io.trireme.chaos.life.Step;
 import io.trireme.chaos.life.StepContext;
 import io.trireme.chaos.life.check.Observation.PossibleLoss;
+import io.trireme.chaos.life.check.Observation.Reverted;
 import io.trireme.chaos.life.plan.StepType;
 import io.trireme.chaos.life.plan.StepTypes;
 import io.trireme.chaos.targets.Directories;
@@ -61,6 +62,7 @@ final class Revert implements Step {
                                 Directories.copy(snapshot(machine), machine.directory());
                             });
                     Directories.delete(snapshot(machine));
+                    context.observe(new Reverted(machine.name(), context.now()));
                 }
             }
             site.awaitStart(context, reverted);

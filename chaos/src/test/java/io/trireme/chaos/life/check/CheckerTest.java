@@ -12,11 +12,12 @@ import io.trireme.chaos.life.check.Observation.OperationResult;
 import io.trireme.chaos.life.check.Observation.PossibleLoss;
 import io.trireme.chaos.life.check.Observation.RestoreFailed;
 import io.trireme.chaos.life.check.Observation.Restored;
+import io.trireme.chaos.life.check.Observation.Reverted;
 import io.trireme.chaos.life.check.Observation.ServerStates;
 import io.trireme.chaos.life.check.Observation.Status;
 import io.trireme.chaos.life.check.Observation.Unrecovered;
-import io.trireme.chaos.life.check.Observation.Usage;
 import io.trireme.chaos.life.check.Observation.Unwitnessed;
+import io.trireme.chaos.life.check.Observation.Usage;
 import io.trireme.chaos.life.check.Observation.Write;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -130,6 +131,22 @@ final class CheckerTest {
         assertEquals(
                 "agreement: s2 and s3 both led the store in term 4",
                 check(new Leader(at(4), "store", 4, "s3")));
+    }
+
+    @Test
+    void onlyARevertOfTheFormerLeaderExplainsASecondLeaderOfItsTerm() {
+        assertEquals(
+                "",
+                check(
+                        new Leader(at(1), "store", 4, "s1"),
+                        new Reverted("s1", at(2)),
+                        new Leader(at(3), "store", 4, "s2")));
+        assertEquals(
+                "agreement: s2 and s3 both led the store in term 4",
+                check(
+                        new Reverted("s2", at(2)),
+                        new Reverted("s1", at(4)),
+                        new Leader(at(5), "store", 4, "s3")));
     }
 
     @Test

@@ -24,6 +24,7 @@ import io.trireme.store.ratis.SurvivingMember;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.Enrollment;
+import io.trireme.store.ratis.files.StoreMissingException;
 import io.trireme.store.ratis.membership.LogEnd;
 import io.trireme.store.ratis.membership.MemberAddresses;
 
@@ -83,7 +84,7 @@ public final class Disasters implements Feature {
         awaitReady(survivor);
         // The writes since the recovery had one copy, and the former servers continue without it.
         Optional<Throwable> damage =
-                survivor.serverUnit().findFailure().filter(DataFolderException.class::isInstance);
+                survivor.serverUnit().findFailure().filter(Disasters::isDamage);
         boolean planned =
                 context.round().steps().stream()
                         .anyMatch(step -> step.type().equals(StepTypes.DISK_DAMAGED));
@@ -93,6 +94,11 @@ public final class Disasters implements Feature {
         }
         others(survivor).forEach(Machine::powerOn);
         world.feature(Manual.class).allow(Manual.Remedy.REJOIN);
+    }
+
+    private static boolean isDamage(Throwable failure) {
+        return failure instanceof DataFolderException
+                || failure.getCause() instanceof StoreMissingException;
     }
 
     private void recover(Machine survivor) throws IOException, InterruptedException {

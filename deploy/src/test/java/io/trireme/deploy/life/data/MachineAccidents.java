@@ -2,6 +2,7 @@ package io.trireme.deploy.life.data;
 
 import io.trireme.chaos.life.Step;
 import io.trireme.chaos.life.StepContext;
+import io.trireme.chaos.life.check.Observation;
 import io.trireme.chaos.life.plan.StepTypes;
 import io.trireme.deploy.life.Feature;
 import io.trireme.deploy.life.Machine;
@@ -88,6 +89,7 @@ public final class MachineAccidents implements Feature {
             machine.powerOff();
             DataFolder.deleteTree(machine.root());
             Files.move(snapshot(machine), machine.root());
+            world.observe(new Observation.Reverted(machine.name(), world.now()));
             machine.powerOn();
         }
         DiskSteps.excuse(world, context);
