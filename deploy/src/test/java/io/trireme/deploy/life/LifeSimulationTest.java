@@ -141,8 +141,9 @@ final class LifeSimulationTest {
         assertTrue(life.trace().stream().anyMatch(line -> line.contains("self-repair finished")));
     }
 
-    @Test
-    void formerServersContinueIfTheRecoveredOneIsDamaged() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {911, 790})
+    void formerServersContinueIfTheRecoveredOneIsDamaged(int damage) throws IOException {
         Life life =
                 passing(
                         Life.of(
@@ -152,8 +153,8 @@ final class LifeSimulationTest {
                                         servers 3
                                         round
                                         recover on=2 at=0ms variant=353
-                                        disk-damaged on=2 at=1745ms for=4598ms variant=911
-                                        """)));
+                                        disk-damaged on=2 at=1745ms for=4598ms variant=%d
+                                        """.formatted(damage))));
 
         assertTrue(life.trace().stream().anyMatch(line -> line.contains("join server-2 ends")));
     }
