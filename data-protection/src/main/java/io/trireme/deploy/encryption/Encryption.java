@@ -62,6 +62,11 @@ public final class Encryption implements StatusSource, AutoCloseable {
         this.rotation = new Rotation(config.name(), config.clusterId(), store, keys);
     }
 
+    /** Whether every member has reported that it has a key in its {@code encryption.key}. */
+    public static boolean isOnAllServers(Store store, String clusterId, String keyId) {
+        return Agreement.read(store, clusterId, Consistency.SERIALIZABLE).lacking(keyId).isEmpty();
+    }
+
     /** The store for everything that reads or writes objects. */
     public Store store() {
         return encrypted;

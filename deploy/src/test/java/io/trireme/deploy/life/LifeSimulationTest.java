@@ -154,7 +154,8 @@ final class LifeSimulationTest {
                                         round
                                         recover on=2 at=0ms variant=353
                                         disk-damaged on=2 at=1745ms for=4598ms variant=%d
-                                        """.formatted(damage))));
+                                        """
+                                                .formatted(damage))));
 
         assertTrue(life.trace().stream().anyMatch(line -> line.contains("join server-2 ends")));
     }
@@ -232,6 +233,27 @@ final class LifeSimulationTest {
                                 replace on=2 at=0ms variant=495
                                 revert on=3,4,5 at=733ms for=7108ms variant=973
                                 """)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 2", "command-interrupted at=2514ms for=6415ms variant=807, 1"})
+    void filesOfSettingsGetANewKeyOnlyIfAllServersHaveIt(String accident, int commits)
+            throws IOException {
+        Plan plan =
+                PlanText.parse(
+                        """
+                        seed 1
+                        servers 3
+                        round
+                        settings at=611ms variant=740
+                        round
+                        rotate-encryption-key at=0ms variant=976
+                        """
+                                + accident);
+
+        assertEquals(
+                commits,
+                events(passing(Life.of(plan)).trace(), "commits /trireme/settings/current").size());
     }
 
     @Test

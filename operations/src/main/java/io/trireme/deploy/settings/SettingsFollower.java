@@ -8,6 +8,7 @@ import io.trireme.deploy.config.ConfigSource;
 import io.trireme.deploy.config.SettingValue;
 import io.trireme.deploy.config.SettingsCopy;
 import io.trireme.deploy.config.SettingsReport;
+import io.trireme.deploy.encryption.Encryption;
 import io.trireme.deploy.loop.RetryLoop;
 import io.trireme.deploy.settings.stored.FileSeal;
 import io.trireme.deploy.settings.stored.SettingsStore;
@@ -189,11 +190,16 @@ public final class SettingsFollower implements AutoCloseable {
         Optional<SettingsStore.Version> version = stored.find(Consistency.SERIALIZABLE);
         if (version.isPresent()) {
             ClusterSettings before = version.get().stored().settings();
-            ClusterSettings after = new FileSeal(own.config().pkiDir()).reseal(before);
+            ClusterSettings after =
+                    new FileSeal(own.config().pkiDir()).reseal(before, this::isSharedKey);
             if (!after.equals(before)) {
                 stored.replace(version.get(), after);
             }
         }
+    }
+
+    boolean isSharedKey(String id) {
+        return Encryption.isOnAllServers(stored.store(), own.config().clusterId(), id);
     }
 
     private Optional<ClusterSettings> find(Consistency consistency) {

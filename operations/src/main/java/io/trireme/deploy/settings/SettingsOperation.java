@@ -130,8 +130,8 @@ public record SettingsOperation(SettingsFollower follower, Reports reports, Inst
                                     || seal.find(key, old.files().get())
                                             .equals(Optional.of(value.files())));
             if (!same) {
-                entries.put(
-                        key, new Entry(change.id(), value.text(), seal.seal(key, value.files())));
+                var files = seal.seal(key, value.files(), follower::isSharedKey);
+                entries.put(key, new Entry(change.id(), value.text(), files));
             }
         }
         long base64 =

@@ -81,7 +81,7 @@ final class ClusterSettingsTest {
         var change = SettingsChange.of(SettingsChange.setting(List.of(arguments)).parameters());
         var entries = new TreeMap<String, ClusterSettings.Entry>();
         for (var one : change.set().entrySet()) {
-            var sealed = new FileSeal(pki).seal(one.getKey(), one.getValue().files());
+            var sealed = new FileSeal(pki).seal(one.getKey(), one.getValue().files(), _ -> true);
             entries.put(
                     one.getKey(),
                     new ClusterSettings.Entry(change.id(), one.getValue().text(), sealed));
@@ -297,7 +297,7 @@ final class ClusterSettingsTest {
         var newest = EncryptionKey.generate();
         EncryptionKey.addAll(EncryptionKey.file(pki), List.of(newest));
 
-        ClusterSettings after = new FileSeal(pki).reseal(before);
+        ClusterSettings after = new FileSeal(pki).reseal(before, _ -> true);
         Files.write(EncryptionKey.file(pki), newest.base64().getBytes(UTF_8));
 
         assertEquals(List.of(), after.keysDifferingFrom(before));
@@ -305,6 +305,27 @@ final class ClusterSettingsTest {
         CopyFiles.seed(files.config(), after);
         files.unseal(load().cluster());
         assertEquals("t,u,1", Files.readString(load().config().tokenFile().orElseThrow()));
+    }
+
+    @Test
+    void keyThatSomeServersLackSealsNothing() throws IOException {
+        ClusterSettings before = settings("token-file=" + write("t.csv", "t,u,1"));
+        var shared = EncryptionKey.generate();
+        EncryptionKey.addAll(EncryptionKey.file(pki), List.of(shared, EncryptionKey.generate()));
+        var seal = new FileSeal(pki);
+        var content = seal.unseal("token-file", before.find("token-file").orElseThrow());
+
+        assertEquals(before, seal.reseal(before, _ -> false));
+        assertEquals(
+                shared.id(),
+                seal.reseal(before, shared.id()::equals)
+                        .find("token-file")
+                        .flatMap(ClusterSettings.Entry::files)
+                        .orElseThrow()
+                        .keyId());
+        assertEquals(
+                shared.id(),
+                seal.seal("token-file", content, shared.id()::equals).orElseThrow().keyId());
     }
 
     @Test

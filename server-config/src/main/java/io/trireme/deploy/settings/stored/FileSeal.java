@@ -17,6 +17,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Encrypts the files of settings with {@code encryption.key}, which every server and every restore
@@ -25,8 +26,14 @@ import java.util.TreeMap;
 public record FileSeal(Path pkiDir) {
     private static final String PURPOSE = "trireme-settings 1";
 
-    /** Empty if there are no files. */
-    public Optional<SealedFiles> seal(String key, SettingFiles files) throws IOException {
+    /**
+     * Empty if there are no files. If no key is known to be shared, this takes the newest: every
+     * server checks a change before it is committed.
+     *
+     * @param isShared whether all servers have the key with an id
+     */
+    public Optional<SealedFiles> seal(String key, SettingFiles files, Predicate<String> isShared)
+            throws IOException {
         if (files.texts().isEmpty()) {
             return Optional.empty();
         }
@@ -36,11 +43,14 @@ public record FileSeal(Path pkiDir) {
                     "the file of %s is stored encrypted, and the servers have no %s; run `trireme secrets rotate` first"
                             .formatted(key, EncryptionKey.FILE_NAME));
         }
+        return Optional.of(seal(key, files, findNewest(keys, isShared).orElse(keys.getLast())));
+    }
+
+    private static SealedFiles seal(String key, SettingFiles files, EncryptionKey with) {
         byte[] sealed =
-                RecoveryKey.derive(keys.getLast(), PURPOSE)
+                RecoveryKey.derive(with, PURPOSE)
                         .seal(key.getBytes(UTF_8), JsonMapper.shared().writeValueAsBytes(files));
-        return Optional.of(
-                new SealedFiles(keys.getLast().id(), Base64.getEncoder().encodeToString(sealed)));
+        return new SealedFiles(with.id(), Base64.getEncoder().encodeToString(sealed));
     }
 
     /**
@@ -80,22 +90,38 @@ public record FileSeal(Path pkiDir) {
                 .map(json -> JsonMapper.shared().readValue(json, SettingFiles.class));
     }
 
-    /** Seals with the newest key what an older one has sealed, so that one can be removed. */
-    public ClusterSettings reseal(ClusterSettings settings) throws IOException {
+    /**
+     * Seals with the newest shared key what an older one has sealed, so that one can be removed. An
+     * interrupted rotation leaves a key on some servers only, and their loss must not cost a file.
+     *
+     * @param isShared whether all servers have the key with an id
+     */
+    public ClusterSettings reseal(ClusterSettings settings, Predicate<String> isShared)
+            throws IOException {
         var entries = new TreeMap<>(settings.entries());
         for (var one : settings.entries().entrySet()) {
             Entry entry = one.getValue();
-            if (entry.files().isPresent() && isOlderKey(entry.files().get().keyId())) {
-                var files = seal(one.getKey(), unseal(one.getKey(), entry));
-                entries.put(one.getKey(), new Entry(entry.change(), entry.value(), files));
+            if (entry.files().isEmpty()) {
+                continue;
+            }
+            Optional<EncryptionKey> next =
+                    findNewest(keysAfter(entry.files().get().keyId()), isShared);
+            if (next.isPresent()) {
+                var files = seal(one.getKey(), unseal(one.getKey(), entry), next.get());
+                entries.put(
+                        one.getKey(), new Entry(entry.change(), entry.value(), Optional.of(files)));
             }
         }
         return new ClusterSettings(entries);
     }
 
-    private boolean isOlderKey(String id) throws IOException {
-        List<String> ids = keys().stream().map(EncryptionKey::id).toList();
-        return ids.contains(id) && !ids.getLast().equals(id);
+    private List<EncryptionKey> keysAfter(String id) throws IOException {
+        return keys().stream().dropWhile(one -> !one.id().equals(id)).skip(1).toList();
+    }
+
+    private static Optional<EncryptionKey> findNewest(
+            List<EncryptionKey> keys, Predicate<String> isShared) {
+        return keys.reversed().stream().filter(one -> isShared.test(one.id())).findFirst();
     }
 
     private List<EncryptionKey> keys() throws IOException {
