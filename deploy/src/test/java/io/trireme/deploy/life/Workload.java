@@ -17,12 +17,14 @@ import io.trireme.store.Transaction;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 
 /**
  * A client that writes ConfigMaps and Secrets through any server, and the reads that the checker
@@ -33,6 +35,10 @@ public final class Workload implements Feature {
 
     private final World world;
     private final Map<String, Long> revisions = new TreeMap<>();
+
+    /** Whether each write has ended, which can be long after its client gave up. */
+    private final List<BooleanSupplier> ended = new ArrayList<>();
+
     private int count;
     private int inFlight;
     private int period;
@@ -55,10 +61,15 @@ public final class Workload implements Feature {
                         });
     }
 
-    void end() {
+    void end() throws InterruptedException {
         period++;
         world.scheduler().sleep(Duration.ofMillis(1));
         world.scheduler().park(Scheduler.FOREVER, () -> inFlight == 0);
+        world.scheduler()
+                .await(
+                        Duration.ofMinutes(1),
+                        () -> ended.stream().allMatch(BooleanSupplier::getAsBoolean));
+        ended.clear();
     }
 
     /** Tries one write, and returns whether it was acknowledged. */
@@ -95,8 +106,9 @@ public final class Workload implements Feature {
                                                         Transaction.put(
                                                                 Bytes.utf8(key),
                                                                 Bytes.utf8(value))));
-        world.scheduler()
-                .park(AdminClient.TIMEOUT, () -> result.isDone() || !server.process().isAlive());
+        BooleanSupplier hasEnded = () -> result.isDone() || !server.process().isAlive();
+        ended.add(hasEnded);
+        world.scheduler().park(AdminClient.TIMEOUT, hasEnded);
         inFlight--;
         boolean acknowledged =
                 result.state() == Future.State.SUCCESS && result.resultNow().succeeded();

@@ -184,7 +184,11 @@ public final class Disasters implements Feature {
             commands.wipe(machine);
         }
         Machine first = world.members().getFirst();
-        world.administrator().run("restore", first, () -> restore(first));
+        if (!world.administrator().run("restore", first, () -> restore(first))) {
+            // The newest archive may have no full backup yet, and the command then asks for one.
+            world.feature(Bucket.class).allowForks();
+            world.administrator().run("restore", first, () -> restore(first));
+        }
     }
 
     private void report(String step, String text) {
