@@ -242,7 +242,7 @@ final class LifeSimulationTest {
         Plan plan =
                 PlanText.parse(
                         """
-                        seed 1
+                        seed 2
                         servers 3
                         round
                         settings at=611ms variant=740
