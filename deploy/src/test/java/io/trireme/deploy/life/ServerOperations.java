@@ -99,7 +99,8 @@ final class ServerOperations {
 
     /** Whether it has repaired itself, and the last operation has no task for it. */
     boolean wasLeftOut() {
-        return LastRepair.find(DataFolder.existing(server.config().dataDir())).isPresent()
+        return server.store().status().fault().isEmpty()
+                && LastRepair.find(DataFolder.existing(server.config().dataDir())).isPresent()
                 && operations.find().stream()
                         .flatMap(one -> one.plan().steps().stream())
                         .noneMatch(step -> step.task().machine().equals(server.name()))
