@@ -110,8 +110,8 @@ final class MemberSteps {
                     ApiStatus.unavailable("a membership change is in progress"));
         }
         try {
-            // Each step first looks at this server's list of members, which must be current.
-            // OFF        var _ = store.currentRevision();
+            // Each step first reads this server's list of members, which must be current.
+            var _ = store.currentRevision();
             if (change.get().orElse(null)
                     instanceof MembershipOutcome.Refused(var reason, String message)) {
                 throw switch (reason) {
