@@ -53,6 +53,9 @@ public final class CertificateRotation implements StatusSource, AutoCloseable {
     /** The wall time of the last check for renewal. Owned by the thread. */
     private Instant checked = Instant.MIN;
 
+    /** Why the last poll did not use a file. Owned by the thread. */
+    private Optional<String> rejection = Optional.empty();
+
     /** Whether the pki-dir may hold temporary files. Owned by the thread. */
     private boolean untidy;
 
@@ -209,7 +212,12 @@ public final class CertificateRotation implements StatusSource, AutoCloseable {
             untidy = true;
         }
         untidy = untidy && deleteAbandonedFiles(now);
-        reload();
+        Optional<String> before = rejection;
+        rejection = reload();
+        if (rejection.isPresent() && !rejection.equals(before)) {
+            // The file may be from a clock that was ahead only between two polls.
+            checked = Instant.MIN;
+        }
     }
 
     /** No rotation would remove such a copy of a key. Returns whether to try again soon. */

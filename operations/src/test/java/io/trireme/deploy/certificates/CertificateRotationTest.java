@@ -35,6 +35,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 final class CertificateRotationTest {
@@ -98,6 +99,20 @@ final class CertificateRotationTest {
                 "\ntrireme_certificate_expiration_timestamp_seconds{file=\"%s\"} %d\n"
                         .formatted(file, CREATED.plus(Duration.ofDays(day)).getEpochSecond());
         assertTrue(text.contains(line), text);
+    }
+
+    @Test
+    void certificateFromAClockThatWasBrieflyAheadIsReplacedAtOnce() throws IOException {
+        runOnDay(1);
+        for (var renewal : CertificateRenewal.of(config)) {
+            var _ = renewal.renew(List.of(), now.plus(Duration.ofDays(8)));
+        }
+
+        rotation.poll();
+        rotation.poll();
+
+        assertEquals(Optional.empty(), rotation.reload());
+        assertExpiresOnDay("s-apiserver.crt", 366);
     }
 
     @Test
