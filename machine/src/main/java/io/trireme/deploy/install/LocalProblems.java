@@ -73,7 +73,9 @@ public record LocalProblems(ServerConfig server) {
                                             Problem.error("address-lost", problem + allMoved, "")));
         }
         if (running.isPresent() && !running.get().ready()) {
-            findUnrecordedAddress().ifPresent(obstacles::add);
+            status.raftLeader()
+                    .flatMap(leader -> findUnrecordedAddress(leader.name()))
+                    .ifPresent(obstacles::add);
         }
         return obstacles;
     }
@@ -87,8 +89,8 @@ public record LocalProblems(ServerConfig server) {
     }
 
     /** The configuration was edited by hand, or a revert of the other servers undid a move. */
-    private Optional<Problem> findUnrecordedAddress() {
-        return Membership.findOutdatedAddress(server, Membership.known(server))
+    private Optional<Problem> findUnrecordedAddress(String leader) {
+        return Membership.findOutdatedAddress(server, Membership.listedBy(server, leader))
                 .map(
                         recorded ->
                                 Problem.error(

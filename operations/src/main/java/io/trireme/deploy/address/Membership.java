@@ -7,6 +7,7 @@ import io.trireme.deploy.config.DefaultRoute;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.loop.RetryLoop;
+import io.trireme.deploy.store.StoreSettings;
 import io.trireme.store.Members;
 import io.trireme.store.MembershipOutcome;
 import io.trireme.store.ratis.files.DataFolderException;
@@ -55,6 +56,20 @@ public final class Membership {
                                         Optional.empty(),
                                         false))
                 .toList();
+    }
+
+    /** The members as another server knows them; none if it cannot be asked. */
+    public static List<Members.Member> listedBy(ServerConfig config, String server) {
+        List<Members.Member> known = known(config);
+        if (known.stream().noneMatch(member -> member.id().equals(server))) {
+            return List.of();
+        }
+        try (var peers = new MemberAddresses(StoreSettings.of(config), known)) {
+            return peers.listedBy(server);
+        } catch (IOException e) {
+            log.atDebug().addKeyValue("server", server).setCause(e).log("cannot list the members");
+            return List.of();
+        }
     }
 
     /** The Raft address of each known member. */
@@ -137,7 +152,7 @@ public final class Membership {
                 .equals(List.of(name));
     }
 
-    /** Repeats {@link #recordOwnAddress} until it succeeds, or the result is closed. */
+    /** Calls {@link #recordOwnAddress}, and retries a failure, until the result is closed. */
     public static AutoCloseable startRecordingOwnAddress(ServerConfig config, Members members) {
         var loop =
                 new RetryLoop(
@@ -155,7 +170,7 @@ public final class Membership {
     }
 
     /** Lets the only voter record its configured address, which nobody can do while it is down. */
-    public static void recordOwnAddress(ServerConfig config, Members members) {
+    private static void recordOwnAddress(ServerConfig config, Members members) {
         if (hasMovedAlone(config, members.all())
                 && members.update(config.name(), config.raftBind().toString())
                         instanceof MembershipOutcome.Refused refused) {

@@ -254,6 +254,14 @@ public final class MemberAddresses implements AutoCloseable {
         }
     }
 
+    /** The members as one of them knows them. */
+    public List<Member> listedBy(String id) throws IOException {
+        return describe(id).getConf().stream()
+                .flatMap(conf -> StoredPeers.peers(conf).stream())
+                .map(StoredPeers::member)
+                .toList();
+    }
+
     private GroupInfoReply describe(String id) throws IOException {
         return describe(id, addresses.get(id));
     }
