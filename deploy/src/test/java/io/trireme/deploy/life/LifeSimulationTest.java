@@ -218,12 +218,13 @@ final class LifeSimulationTest {
                         renew-certificates on=3 at=3626ms variant=115
                         """);
 
-        passing(Life.of(plan));
+        assertTraced("only reverted servers knew", Life.of(plan));
     }
 
     @Test
     void serversThatAMajorityRevertLeavesOutAreReplacedTogether() throws IOException {
-        passing(
+        assertTraced(
+                "command join server-1 ends: done",
                 Life.of(
                         PlanText.parse(
                                 """
@@ -258,7 +259,8 @@ final class LifeSimulationTest {
 
     @Test
     void moveThatARevertUndidCanBeRepeated() throws IOException {
-        passing(
+        assertTraced(
+                "command set-address ends: done",
                 Life.of(
                         PlanText.parse(
                                 """
@@ -274,7 +276,8 @@ final class LifeSimulationTest {
 
     @Test
     void statusReportsAServerThatAnUpgradeMissedDuringItsSelfRepair() throws IOException {
-        passing(
+        assertTraced(
+                "command for ",
                 Life.of(
                         PlanText.parse(
                                 """
@@ -308,6 +311,10 @@ final class LifeSimulationTest {
             })
     void checksWaitForAnArchiveThatIsLate(String plan) throws IOException {
         passing(Life.of(PlanText.parse(plan)));
+    }
+
+    private static void assertTraced(String event, Life life) throws IOException {
+        assertTrue(passing(life).trace().stream().anyMatch(line -> line.contains(event)), event);
     }
 
     private static List<String> events(List<String> trace, String pattern) {

@@ -1,5 +1,7 @@
 package io.trireme.deploy.life;
 
+import com.google.common.collect.Range;
+
 import io.trireme.client.ApiClient;
 import io.trireme.deploy.config.RunningBuild;
 import io.trireme.deploy.config.SettingsReport;
@@ -22,6 +24,8 @@ import io.trireme.deploy.upgrade.Upgrades;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.LastRepair;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +35,9 @@ import java.util.function.Supplier;
 
 /** One server's kinds of operations, wired as {@code OperationWiring} does. */
 final class ServerOperations {
+    /** A self-repair can wait as long as the longest fault lasts. */
+    private static final Duration REPAIR_LIMIT = Duration.ofSeconds(200);
+
     private final ServerProcess server;
     private final Status status;
     private final Operations operations;
@@ -97,14 +104,29 @@ final class ServerOperations {
         return operations.findStatus();
     }
 
-    /** Whether it has repaired itself, and the last operation has no task for it. */
+    /** Whether the last operation was planned without it, during its last self-repair. */
     boolean wasLeftOut() {
-        return server.store().status().fault().isEmpty()
-                && LastRepair.find(DataFolder.existing(server.config().dataDir())).isPresent()
-                && operations.find().stream()
-                        .flatMap(one -> one.plan().steps().stream())
-                        .noneMatch(step -> step.task().machine().equals(server.name()))
-                && operations.find().isPresent();
+        Optional<Instant> repair = LastRepair.find(DataFolder.existing(server.config().dataDir()));
+        if (repair.isEmpty() || server.store().status().fault().isPresent()) {
+            return false;
+        }
+        return operations
+                .find()
+                .filter(
+                        one ->
+                                Range.closed(Duration.ZERO, REPAIR_LIMIT)
+                                        .contains(
+                                                Duration.between(
+                                                        repair.get(), one.header().started())))
+                .filter(
+                        one ->
+                                one.plan().steps().stream()
+                                        .noneMatch(
+                                                step ->
+                                                        step.task()
+                                                                .machine()
+                                                                .equals(server.name())))
+                .isPresent();
     }
 
     private boolean isChangingSettings() {

@@ -11,6 +11,7 @@ import io.trireme.deploy.life.runtime.SimulatedProcess;
 import io.trireme.deploy.wait.Wait;
 import io.trireme.store.Bytes;
 import io.trireme.store.KeyRange;
+import io.trireme.store.KeyValue;
 import io.trireme.store.Store;
 import io.trireme.store.StoreException;
 import io.trireme.store.Transaction;
@@ -130,13 +131,20 @@ public final class Workload implements Feature {
 
     /** The workload's keys and values in a store that decrypts. */
     public static Map<String, String> read(Store store) {
-        var state = new TreeMap<String, String>();
+        return values(entries(store));
+    }
+
+    public static List<KeyValue> entries(Store store) {
+        var entries = new ArrayList<KeyValue>();
         for (String kind : KINDS) {
-            StorePages.forEach(
-                    store,
-                    KeyRange.prefix(Bytes.utf8(prefix(kind))),
-                    entry -> state.put(entry.key().toUtf8(), entry.value().toUtf8()));
+            StorePages.forEach(store, KeyRange.prefix(Bytes.utf8(prefix(kind))), entries::add);
         }
+        return entries;
+    }
+
+    public static Map<String, String> values(List<KeyValue> entries) {
+        var state = new TreeMap<String, String>();
+        entries.forEach(entry -> state.put(entry.key().toUtf8(), entry.value().toUtf8()));
         return state;
     }
 

@@ -10,6 +10,7 @@ import io.trireme.deploy.archive.Replay;
 import io.trireme.deploy.archive.RestoreTarget;
 import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ArchiveUrl;
+import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.life.Feature;
 import io.trireme.deploy.life.Machine;
 import io.trireme.deploy.life.ServerProcess;
@@ -191,8 +192,18 @@ public final class Bucket implements Feature {
         return forked ? directory() : mount;
     }
 
+    /** The product asks for a directory if the newest one has no full backup yet. */
     RestorePoint readLatest() throws IOException {
-        return read(url(), new RestoreTarget.Latest(), keys());
+        try {
+            return read(url(), new RestoreTarget.Latest(), keys());
+        } catch (ConfigException e) {
+            if (!e.toString()
+                    .matches("(?s).*none succeeds all others.*has no full backup[^\\n]*")) {
+                throw e;
+            }
+            world.scheduler().trace(e.toString());
+            return read(directory(), new RestoreTarget.Latest(), keys());
+        }
     }
 
     RestorePoint read(Path url, RestoreTarget target, RecoveryKeys given) throws IOException {

@@ -76,7 +76,7 @@ public final class Disasters implements Feature {
         done = commands.type(context, survivor, () -> recover(survivor));
     }
 
-    private void finishRecovery(StepContext context) {
+    private void finishRecovery(StepContext context) throws IOException {
         Machine survivor = world.machine(context.targets().getFirst());
         if (!done) {
             world.administrator().run("recover", survivor, () -> recover(survivor));
@@ -91,9 +91,21 @@ public final class Disasters implements Feature {
         if (done && planned && damage.isPresent()) {
             report("recover", damage.get().toString());
             world.feature(Bucket.class).allowForks();
+        } else if (done) {
+            // Such a server never contacts the survivor, so only `leave --force` stops it.
+            for (Machine other : others(survivor)) {
+                if (hasRemoved(other, survivor)) {
+                    commands.wipe(other);
+                }
+            }
         }
         others(survivor).forEach(Machine::powerOn);
         world.feature(Manual.class).allow(Manual.Remedy.REJOIN);
+    }
+
+    private static boolean hasRemoved(Machine machine, Machine member) {
+        return Commands.isInstalled(machine)
+                && !Membership.peers(Commands.config(machine)).containsKey(member.name());
     }
 
     private static boolean isDamage(Throwable failure) {
@@ -184,11 +196,7 @@ public final class Disasters implements Feature {
             commands.wipe(machine);
         }
         Machine first = world.members().getFirst();
-        if (!world.administrator().run("restore", first, () -> restore(first))) {
-            // The newest archive may have no full backup yet, and the command then asks for one.
-            world.feature(Bucket.class).allowForks();
-            world.administrator().run("restore", first, () -> restore(first));
-        }
+        world.administrator().run("restore", first, () -> restore(first));
     }
 
     private void report(String step, String text) {

@@ -66,11 +66,18 @@ public final class RestoreChecks implements Feature {
                         () -> covers(bucket().directory(), revision));
         Thread.sleep(100);
         Instant time = Instant.now();
+        List<KeyValue> entries =
+                server.process().submit(() -> Workload.entries(server.store())).join();
+        if (entries.stream().anyMatch(entry -> entry.modified().value() > revision)) {
+            // An automatic rotation, as after a restore, has encrypted the values again.
+            observe();
+            return;
+        }
         var now =
                 new Moment(
                         bucket().directory(),
                         revision,
-                        server.process().submit(() -> Workload.read(server.store())).join(),
+                        Workload.values(entries),
                         SharedSecrets.read(server.config().pkiDir()).files());
         Thread.sleep(100);
         bucket().writeAndAwaitUpload();
