@@ -41,6 +41,7 @@ final class MemberStepsTest {
 
         assertEquals(
                 Map.of("member", "b"),
-                new MemberSteps(null, lagging).remove(new JoinApi.Member("b", "192.0.2.3:2380", "")));
+                new MemberSteps(null, lagging)
+                        .remove(new JoinApi.Member("b", "192.0.2.3:2380", "")));
     }
 }
