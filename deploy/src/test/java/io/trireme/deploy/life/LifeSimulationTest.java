@@ -274,25 +274,41 @@ final class LifeSimulationTest {
                                 """)));
     }
 
-    @Test
-    void statusReportsAServerThatAnUpgradeMissedDuringItsSelfRepair() throws IOException {
-        assertTraced(
-                "command for ",
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void formerServersNoticeARecoveryOnAServerThatItsSelfRepairRemoved(int seed)
+            throws IOException {
+        passing(
                 Life.of(
                         PlanText.parse(
                                 """
-                                seed 2700500482
+                                seed %d
                                 servers 3
                                 round
-                                upgrade-abort at=0ms variant=426
-                                command-twice at=1519ms for=7556ms variant=344
-                                pause on=3 at=3898ms for=2814ms variant=109
-                                kill on=2,3 at=3041ms for=9740ms variant=440
-                                round
-                                upgrade at=0ms variant=491
-                                disk-damaged on=1 at=4330ms for=9364ms variant=178
-                                partition on=2 at=4121ms for=6324ms variant=465
-                                """)));
+                                recover on=3 at=3688ms variant=307
+                                disk-missing on=3 at=2089ms for=6730ms variant=165
+                                """
+                                        .formatted(seed))));
+    }
+
+    /** It is a race, and which seeds meet it changes with the code. */
+    @Test
+    void statusReportsAServerThatAnUpgradeMissedDuringItsSelfRepair() throws IOException {
+        String plan =
+                """
+                servers 3
+                round
+                upgrade at=0ms variant=491
+                disk-damaged on=1 at=4330ms for=9364ms variant=178
+                partition on=2 at=4121ms for=6324ms variant=465
+                """;
+        for (int seed = 1; seed < 100; seed++) {
+            Life life = passing(Life.of(PlanText.parse("seed " + seed + "\n" + plan)));
+            if (!events(life.trace(), "command for ").isEmpty()) {
+                return;
+            }
+        }
+        fail("no upgrade missed the server");
     }
 
     @ParameterizedTest

@@ -67,7 +67,7 @@ final class HistoryWatch implements AutoCloseable {
         mark();
         try {
             if (++rounds % ROUNDS_PER_COMPARISON == 0 || !guard.differing().symptoms().isEmpty()) {
-                guard.check(client, member.members().all());
+                guard.check(client, member.raftPeers());
             }
         } catch (StoreException.Unavailable e) {
             LOG.debug("the member has stopped", e);
@@ -83,11 +83,14 @@ final class HistoryWatch implements AutoCloseable {
                     marked = now;
                     now.get().write(folder);
                 }
+                guard.recent().record(folder, member.raftPeers());
             }
         } catch (StoreException.Unavailable e) {
             LOG.debug("the member has stopped", e);
         } catch (IOException e) {
-            LOG.atWarn().addKeyValue("reason", e).log("cannot record the applied index");
+            LOG.atWarn()
+                    .addKeyValue("reason", e)
+                    .log("cannot record the applied index or the members");
         } finally {
             marking.unlock();
         }

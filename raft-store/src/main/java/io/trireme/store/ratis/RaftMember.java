@@ -14,7 +14,6 @@ import io.trireme.store.ratis.files.Enrollment;
 import io.trireme.store.ratis.files.RaftFiles;
 import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.files.StartFailure;
-import io.trireme.store.ratis.files.StoredPeers;
 import io.trireme.store.ratis.history.HistoryGuard;
 import io.trireme.store.ratis.leader.DivisionChannel;
 import io.trireme.store.ratis.leader.DivisionStandings;
@@ -47,6 +46,7 @@ import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
@@ -148,8 +148,7 @@ final class RaftMember implements AutoCloseable {
                 };
         RaftServer server = null;
         try {
-            histories.checkBeforeStart(
-                    rpc.peers(), group.getPeers().stream().map(StoredPeers::member).toList());
+            histories.checkBeforeStart(rpc.peers(), group.getPeers());
             RaftFiles.recover(start.log());
             server =
                     RaftServer.newBuilder()
@@ -318,6 +317,10 @@ final class RaftMember implements AutoCloseable {
     }
 
     /** Members and how they are changed. */
+    List<RaftPeer> raftPeers() {
+        return status.peers();
+    }
+
     Members members() {
         return members;
     }

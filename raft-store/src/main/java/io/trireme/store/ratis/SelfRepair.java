@@ -141,8 +141,7 @@ final class SelfRepair {
             // The lock keeps a second process from retiring the directory of a running member.
             try (var _ = LogLock.take(folder, log)) {
                 new HistoryGuard(config, mark.get(), _ -> {})
-                        .checkBeforeStart(
-                                group.client(), stored.stream().map(StoredPeers::member).toList());
+                        .checkBeforeStart(group.client(), stored);
             }
         }
     }

@@ -206,6 +206,24 @@ class OtherHistoryIT {
     }
 
     @Test
+    void restoreOnAServerThatAnOperatorHasRemovedStopsNobody() throws Exception {
+        for (String id : majority) {
+            until(() -> Files.exists(group.dataFolder(id).resolve("recent-members")));
+        }
+        group.close(third);
+        assertInstanceOf(MembershipOutcome.Changed.class, leader().members().remove(third));
+        put("production", 1);
+
+        try (var _ = recoverThird("restored", group.config(third).peers().get(third))) {
+            for (String id : majority) {
+                group.close(id);
+                group.open(id);
+                assertEquals(List.of("common", "production"), keys(leader()));
+            }
+        }
+    }
+
+    @Test
     void cloneNeitherStartsNorTakesItsOriginalsAddress() throws Exception {
         group.close(third);
         copy(third);

@@ -91,21 +91,9 @@ public final class Disasters implements Feature {
         if (done && planned && damage.isPresent()) {
             report("recover", damage.get().toString());
             world.feature(Bucket.class).allowForks();
-        } else if (done) {
-            // Such a server never contacts the survivor, so only `leave --force` stops it.
-            for (Machine other : others(survivor)) {
-                if (hasRemoved(other, survivor)) {
-                    commands.wipe(other);
-                }
-            }
         }
         others(survivor).forEach(Machine::powerOn);
         world.feature(Manual.class).allow(Manual.Remedy.REJOIN);
-    }
-
-    private static boolean hasRemoved(Machine machine, Machine member) {
-        return Commands.isInstalled(machine)
-                && !Membership.peers(Commands.config(machine)).containsKey(member.name());
     }
 
     private static boolean isDamage(Throwable failure) {

@@ -21,6 +21,12 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** Members in Ratis' words, and those that its last committed configuration on disk names. */
 public final class StoredPeers {
+    /**
+     * The amount that a repair's change adds to the count of membership changes. An operator's
+     * change adds 1, so the remainder counts only those.
+     */
+    public static final int CHANGE_STEP = 1024;
+
     private StoredPeers() {}
 
     /**

@@ -6,6 +6,8 @@ import io.trireme.store.StoreHistory;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
+import io.trireme.store.ratis.files.RecentMembers;
+import io.trireme.store.ratis.files.StoredPeers;
 import io.trireme.store.ratis.history.HistoryExchange.Finding;
 import io.trireme.store.ratis.history.HistoryExchange.Peer;
 import io.trireme.store.ratis.leader.OwnDivision;
@@ -13,16 +15,19 @@ import io.trireme.store.ratis.monitor.DifferingPeers;
 import io.trireme.store.ratis.transport.HistoryMessage;
 import io.trireme.store.ratis.transport.PeerClient;
 
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * A member's defence against other histories. It keeps the peers that differ, and stops the member
@@ -40,6 +45,7 @@ public final class HistoryGuard {
     private final StoreConfig config;
     private final HistoryExchange exchange;
     private final StopReasons reasons;
+    private final RecentMembers recent;
     private final Consumer<Throwable> onFault;
     private final DifferingPeers differing = new DifferingPeers(System::nanoTime);
     private final AtomicBoolean stopped = new AtomicBoolean();
@@ -48,11 +54,16 @@ public final class HistoryGuard {
         this.config = config;
         this.exchange = new HistoryExchange(config, own);
         this.reasons = new StopReasons(config);
+        this.recent = new RecentMembers(config.dataFolder());
         this.onFault = onFault;
     }
 
     public DifferingPeers differing() {
         return differing;
+    }
+
+    public RecentMembers recent() {
+        return recent;
     }
 
     /** A request never stops this member: any copy of a server can send one. */
@@ -76,9 +87,10 @@ public final class HistoryGuard {
      *
      * @throws DataFolderException if the member must not start, now or later
      */
-    public void checkBeforeStart(PeerClient client, List<Member> members)
+    public void checkBeforeStart(PeerClient client, Collection<RaftPeer> peers)
             throws InterruptedException {
-        List<Finding> findings = exchange.askAll(client, members);
+        List<Member> members = peers.stream().map(StoredPeers::member).toList();
+        List<Finding> findings = exchange.askAll(client, toAsk(peers));
         int attempts = members.size() == 1 ? ONLY_MEMBER_ATTEMPTS : ATTEMPTS;
         while (--attempts > 0
                 && findings.stream().allMatch(finding -> finding.peer() == Peer.SILENT)) {
@@ -88,17 +100,18 @@ public final class HistoryGuard {
         if (reason.isPresent()) {
             throw retire(reason.get());
         }
-        findings.forEach(finding -> note(finding.member().id(), finding.peer()));
+        noteAll(members, findings);
     }
 
     /** Compares with all members while this one runs. */
-    public void check(PeerClient client, List<Member> members) throws InterruptedException {
-        List<Finding> findings = exchange.askAll(client, members);
+    public void check(PeerClient client, Collection<RaftPeer> peers) throws InterruptedException {
+        List<Member> members = peers.stream().map(StoredPeers::member).toList();
+        List<Finding> findings = exchange.askAll(client, toAsk(peers));
         Optional<String> reason = reasons.find(members, findings);
         if (reason.isPresent() && !stopped.getAndSet(true)) {
             onFault.accept(retire(reason.get()));
         }
-        findings.forEach(finding -> note(finding.member().id(), finding.peer()));
+        noteAll(members, findings);
         differing.retainAll(members.stream().map(Member::id).toList());
     }
 
@@ -149,6 +162,19 @@ public final class HistoryGuard {
         if (stopped.get()) {
             throw new IOException(config.self() + " has stopped to keep its history");
         }
+    }
+
+    private List<Member> toAsk(Collection<RaftPeer> peers) {
+        return Stream.concat(
+                        peers.stream().map(StoredPeers::member),
+                        recent.removedByRepair(peers).stream())
+                .toList();
+    }
+
+    private void noteAll(List<Member> members, List<Finding> findings) {
+        findings.stream()
+                .filter(finding -> members.contains(finding.member()))
+                .forEach(finding -> note(finding.member().id(), finding.peer()));
     }
 
     private void note(String member, Peer peer) {

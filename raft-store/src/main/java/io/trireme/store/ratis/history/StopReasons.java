@@ -13,7 +13,7 @@ record StopReasons(StoreConfig config) {
     Optional<String> find(List<Member> members, List<Finding> findings) {
         List<String> forked =
                 having(Peer.FORKED, findings).stream()
-                        .filter(member -> !member.learner())
+                        .filter(member -> members.contains(member) && !member.learner())
                         .map(Member::id)
                         .toList();
         long voters = members.stream().filter(member -> !member.learner()).count();

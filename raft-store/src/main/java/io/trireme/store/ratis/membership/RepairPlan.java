@@ -10,12 +10,6 @@ import java.util.Set;
  * MemberChange}.
  */
 sealed interface RepairPlan {
-    /**
-     * The amount that a repair's change adds to the count of membership changes. An operator's
-     * change adds 1, so the remainder counts only those.
-     */
-    int CHANGE_STEP = 1024;
-
     /** The group is as this step wants it. */
     record Reached() implements RepairPlan {}
 

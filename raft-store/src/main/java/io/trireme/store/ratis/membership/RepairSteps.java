@@ -90,7 +90,7 @@ public final class RepairSteps {
                                             .orElse(RepairRecord.Stage.REMOVING),
                                     begun.map(RepairRecord::started).orElse(now),
                                     begun.map(RepairRecord::member).or(() -> own).orElseThrow(),
-                                    leader.changes() % RepairPlan.CHANGE_STEP,
+                                    leader.changes() % StoredPeers.CHANGE_STEP,
                                     view.members().stream()
                                             .filter(one -> !one.id().equals(config.self()))
                                             .map(Members.Member::address)
@@ -131,7 +131,7 @@ public final class RepairSteps {
                 stored.stream()
                         .filter(
                                 peer ->
-                                        (changes - peer.getPriority()) % RepairPlan.CHANGE_STEP
+                                        (changes - peer.getPriority()) % StoredPeers.CHANGE_STEP
                                                 == 0)
                         .map(StoredPeers::member)
                         .anyMatch(one -> one.id().equals(listed.id()) && !one.learner());
@@ -146,7 +146,7 @@ public final class RepairSteps {
     static Optional<Members.Member> findRemovedByRepair(
             String self, List<RaftPeer> stored, int changes) {
         return stored.stream()
-                .filter(peer -> changes - peer.getPriority() == RepairPlan.CHANGE_STEP)
+                .filter(peer -> changes - peer.getPriority() == StoredPeers.CHANGE_STEP)
                 .map(StoredPeers::member)
                 .filter(one -> one.id().equals(self))
                 .findFirst();
@@ -166,7 +166,7 @@ public final class RepairSteps {
     }
 
     private static boolean isUndisturbed(RepairRecord repair, RemoteGroup.Leader leader) {
-        return leader.changes() % RepairPlan.CHANGE_STEP == repair.operatorChanges();
+        return leader.changes() % StoredPeers.CHANGE_STEP == repair.operatorChanges();
     }
 
     private Optional<String> step(Planner planner)
@@ -217,7 +217,7 @@ public final class RepairSteps {
 
     private String request(RemoteGroup.Leader leader, List<Members.Member> members) {
         var usual = StoredPeers.change(leader.reply().getConf().orElseThrow(), members);
-        int changes = Math.addExact(leader.changes(), RepairPlan.CHANGE_STEP);
+        int changes = Math.addExact(leader.changes(), StoredPeers.CHANGE_STEP);
         var change =
                 SetConfigurationRequest.Arguments.newBuilder()
                         .setMode(usual.getMode())

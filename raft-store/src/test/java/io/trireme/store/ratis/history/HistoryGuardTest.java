@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.store.HistoryPoint;
-import io.trireme.store.Members.Member;
 import io.trireme.store.Revision;
 import io.trireme.store.StoreHistory;
 import io.trireme.store.ratis.TestGroup;
@@ -19,6 +18,7 @@ import io.trireme.store.ratis.transport.PeerServer;
 import io.trireme.store.ratis.transport.PeerTls;
 import io.trireme.store.ratis.transport.Routes;
 
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +27,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -59,7 +58,8 @@ class HistoryGuardTest {
                         config.tls());
         var _ = DataFolder.open(clone);
         var guard = new HistoryGuard(clone, HISTORY, _ -> {});
-        var members = List.of(new Member(id, group.address(id), Optional.empty(), false));
+        var members =
+                List.of(RaftPeer.newBuilder().setId(id).setAddress(group.address(id)).build());
         PeerTls tls = PeerTls.read(config.tls());
 
         try (var _ =

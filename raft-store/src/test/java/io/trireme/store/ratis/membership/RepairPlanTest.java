@@ -77,7 +77,7 @@ class RepairPlanTest {
         var voter = member("c", false);
         var learner = member("c", true);
         var stored = List.of(StoredPeers.peer(voter, 3));
-        int afterRepair = 3 + 2 * RepairPlan.CHANGE_STEP;
+        int afterRepair = 3 + 2 * StoredPeers.CHANGE_STEP;
 
         assertEquals(voter, RepairSteps.withOwnRole(learner, stored, afterRepair));
         assertEquals(learner, RepairSteps.withOwnRole(learner, stored, afterRepair + 2));
@@ -90,7 +90,7 @@ class RepairPlanTest {
 
     @Test
     void onlyLaterMembersShowAnUnfinishedRepair() {
-        int step = RepairPlan.CHANGE_STEP;
+        int step = StoredPeers.CHANGE_STEP;
         int own = 3 + 3 * step;
         var stored = List.of(StoredPeers.peer(member("c", false), own));
         IntPredicate asLearner =
@@ -115,7 +115,7 @@ class RepairPlanTest {
     void unlistedMemberWasRemovedByItsRepairOnlyIfThatIsTheOnlyChange() {
         var self = member("c", false);
         var stored = List.of(StoredPeers.peer(member("a", false), 3), StoredPeers.peer(self, 3));
-        int step = RepairPlan.CHANGE_STEP;
+        int step = StoredPeers.CHANGE_STEP;
 
         assertEquals(Optional.of(self), RepairSteps.findRemovedByRepair("c", stored, 3 + step));
         for (int changes : List.of(3, 4, 4 + step, 3 + 3 * step)) {
