@@ -12,6 +12,7 @@ import io.trireme.store.ratis.RestoredMember;
 import io.trireme.store.ratis.SurvivingMember;
 import io.trireme.store.ratis.files.DamagedData;
 import io.trireme.store.ratis.files.DataDisk;
+import io.trireme.store.ratis.files.DataFolder;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,6 +66,7 @@ public record StoreReplacement(ServerConfig recovered) {
                     StoreSettings.of(recovered).withDataFolder(built()),
                     backup,
                     new Revision(summary.revision().value() + revisionGap));
+            DataFolder.existing(built()).markRecovered();
             Files.delete(backup);
             try (var files = Files.walk(work())) {
                 for (Path file : files.toList()) {

@@ -29,6 +29,8 @@ import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.Enrollment;
 import io.trireme.store.ratis.membership.MemberAddresses;
+import io.trireme.store.ratis.membership.RemoteGroup;
+import io.trireme.store.ratis.membership.RepairSteps;
 import io.trireme.store.ratis.transport.Calls;
 import io.trireme.store.ratis.transport.PeerClient;
 import io.trireme.store.ratis.transport.PeerProtocol;
@@ -206,20 +208,58 @@ class OtherHistoryIT {
     }
 
     @Test
-    void restoreOnAServerThatAnOperatorHasRemovedStopsNobody() throws Exception {
+    void recoveryOnAServerThatAnOperatorHasRemovedStopsNobody() throws Exception {
+        stopThirdOnceItIsRecorded();
+        assertInstanceOf(MembershipOutcome.Changed.class, leader().members().remove(third));
+        put("production", 1);
+
+        StoreConfig inPlace = restoreThirdInPlace();
+        DataFolder.existing(inPlace.dataFolder()).markRecovered();
+
+        try (var _ = open(inPlace)) {
+            assertMajorityRestarts();
+        }
+    }
+
+    @Test
+    void serverThatItsRepairHasRemovedStopsTheOthersByARecoveryButNotByARestore() throws Exception {
+        stopThirdOnceItIsRecorded();
+        StoreConfig config = group.config(third);
+        StoreConfig inPlace = restoreThirdInPlace();
+        try (var remote = new RemoteGroup(config, List.of())) {
+            var steps = new RepairSteps(config, DataFolder.existing(config.dataFolder()), remote);
+            until(() -> steps.leave(Instant.EPOCH).isEmpty());
+        }
+        put("production", 1);
+
+        try (var _ = open(inPlace)) {
+            assertMajorityRestarts();
+        }
+
+        group.close(majority.getFirst());
+        DataFolder.existing(inPlace.dataFolder()).markRecovered();
+        try (var _ = open(inPlace)) {
+            assertDoesNotStart(group.config(majority.getFirst()), REPLACED);
+            assertStops(group.store(majority.getLast()), REPLACED);
+        }
+    }
+
+    private void stopThirdOnceItIsRecorded() {
         for (String id : majority) {
             until(() -> Files.exists(group.dataFolder(id).resolve("recent-members")));
         }
         group.close(third);
-        assertInstanceOf(MembershipOutcome.Changed.class, leader().members().remove(third));
-        put("production", 1);
+    }
 
-        try (var _ = recoverThird("restored", group.config(third).peers().get(third))) {
-            for (String id : majority) {
-                group.close(id);
-                group.open(id);
-                assertEquals(List.of("common", "production"), keys(leader()));
-            }
+    private StoreConfig restoreThirdInPlace() throws IOException {
+        return restoreThird("successor", group.config(third).peers().get(third));
+    }
+
+    private void assertMajorityRestarts() {
+        for (String id : majority) {
+            group.close(id);
+            group.open(id);
+            assertEquals(List.of("common", "production"), keys(leader()));
         }
     }
 
@@ -306,12 +346,17 @@ class OtherHistoryIT {
 
     private RatisStore recoverThird(String clusterId, InetSocketAddress address)
             throws IOException {
+        return open(restoreThird(clusterId, address));
+    }
+
+    private StoreConfig restoreThird(String clusterId, InetSocketAddress address)
+            throws IOException {
         Path backup = folder.resolve(clusterId + ".backup");
         try (var survivor = SurvivingMember.open(group.dataFolder(third))) {
             survivor.backup(folder.resolve("scratch"), backup, Instant.EPOCH);
         }
         RestoredMember.make(alone(clusterId, address), backup, FIRST);
-        return open(alone(clusterId, address));
+        return alone(clusterId, address);
     }
 
     private StoreConfig alone(String clusterId, InetSocketAddress address) {

@@ -108,7 +108,8 @@ final class PeerParserFuzzTest implements FuzzSuite {
                                 "s1",
                                 "run",
                                 point,
-                                HistoryPoint.Match.FORKED)),
+                                HistoryPoint.Match.FORKED,
+                                true)),
                 frame(Calls.TRANSFER_LEADERSHIP.request(), transfer));
     }
 

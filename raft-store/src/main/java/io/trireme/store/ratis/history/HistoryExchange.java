@@ -33,6 +33,7 @@ final class HistoryExchange {
 
     private final StoreConfig config;
     private final StoreHistory own;
+    private final boolean recovered;
     private final String run = UUID.randomUUID().toString();
 
     /** The server at a member's address, compared with this one. */
@@ -44,6 +45,8 @@ final class HistoryExchange {
         FORKED,
         /** The peer's cluster was restored or recovered from this one. */
         SUCCESSOR,
+        /** A successor that was recovered on this peer, which found no leader of this cluster. */
+        SURVIVOR,
         /** Another process runs as this member. */
         ORIGINAL,
         UNKNOWN,
@@ -55,6 +58,7 @@ final class HistoryExchange {
     HistoryExchange(StoreConfig config, StoreHistory own) {
         this.config = config;
         this.own = own;
+        this.recovered = DataFolder.isRecovered(config.dataFolder());
     }
 
     HistoryMessage respond(HistoryMessage request) {
@@ -88,10 +92,11 @@ final class HistoryExchange {
 
     private Peer judge(String id, HistoryMessage reply) {
         if (!isOwnCluster(reply)) {
-            return reply.ancestors().contains(config.clusterId())
-                            && !own.ancestors().contains(reply.cluster())
-                    ? Peer.SUCCESSOR
-                    : Peer.UNKNOWN;
+            if (!reply.ancestors().contains(config.clusterId())
+                    || own.ancestors().contains(reply.cluster())) {
+                return Peer.UNKNOWN;
+            }
+            return reply.recovered() ? Peer.SURVIVOR : Peer.SUCCESSOR;
         }
         if (!reply.sender().equals(id) || reply.run().equals(run)) {
             return Peer.UNKNOWN;
@@ -179,6 +184,12 @@ final class HistoryExchange {
 
     private HistoryMessage message(Match match) {
         return new HistoryMessage(
-                config.clusterId(), own.ancestors(), config.self(), run, own.current(), match);
+                config.clusterId(),
+                own.ancestors(),
+                config.self(),
+                run,
+                own.current(),
+                match,
+                recovered);
     }
 }

@@ -90,8 +90,9 @@ public final class HistoryGuard {
     public void checkBeforeStart(PeerClient client, Collection<RaftPeer> peers)
             throws InterruptedException {
         List<Member> members = peers.stream().map(StoredPeers::member).toList();
-        List<Finding> findings = exchange.askAll(client, toAsk(peers));
-        int attempts = members.size() == 1 ? ONLY_MEMBER_ATTEMPTS : ATTEMPTS;
+        List<Member> asked = toAsk(peers);
+        List<Finding> findings = exchange.askAll(client, asked);
+        int attempts = asked.size() == 1 ? ONLY_MEMBER_ATTEMPTS : ATTEMPTS;
         while (--attempts > 0
                 && findings.stream().allMatch(finding -> finding.peer() == Peer.SILENT)) {
             findings = exchange.askAll(client, findings.stream().map(Finding::member).toList());

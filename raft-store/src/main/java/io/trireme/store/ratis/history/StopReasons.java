@@ -7,9 +7,11 @@ import io.trireme.store.ratis.history.HistoryExchange.Peer;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The findings that stop a member for good, in an operator's words. Pure. */
 record StopReasons(StoreConfig config) {
+    /** Of the findings about former members, only a recovery counts. */
     Optional<String> find(List<Member> members, List<Finding> findings) {
         List<String> forked =
                 having(Peer.FORKED, findings).stream()
@@ -17,7 +19,9 @@ record StopReasons(StoreConfig config) {
                         .map(Member::id)
                         .toList();
         long voters = members.stream().filter(member -> !member.learner()).count();
-        return having(Peer.SUCCESSOR, findings).stream()
+        return Stream.concat(
+                        having(Peer.SURVIVOR, findings).stream(),
+                        having(Peer.SUCCESSOR, findings).stream().filter(members::contains))
                 .findFirst()
                 .map(this::replaced)
                 .or(() -> having(Peer.ORIGINAL, findings).stream().findFirst().map(this::cloned))

@@ -13,6 +13,7 @@ import java.util.List;
  *
  * @param run random for each start of the sender
  * @param match the result of looking for the receiver's point in the sender's history
+ * @param recovered whether the sender began its cluster by a recovery from a lost quorum
  */
 public record HistoryMessage(
         String cluster,
@@ -20,7 +21,8 @@ public record HistoryMessage(
         String sender,
         String run,
         HistoryPoint point,
-        HistoryPoint.Match match) {
+        HistoryPoint.Match match,
+        boolean recovered) {
     byte[] encode() {
         var out = new ByteWriter(256);
         for (String field :
@@ -33,7 +35,7 @@ public record HistoryMessage(
                         match.name())) {
             out.writeBytes(Bytes.utf8(field));
         }
-        return out.toBytes().array();
+        return out.writeByte(recovered ? 1 : 0).toBytes().array();
     }
 
     static HistoryMessage decode(byte[] bytes) {
@@ -44,6 +46,7 @@ public record HistoryMessage(
                 in.readBytes().toUtf8(),
                 in.readBytes().toUtf8(),
                 HistoryPoint.parse(in.readBytes().toUtf8()),
-                HistoryPoint.Match.valueOf(in.readBytes().toUtf8()));
+                HistoryPoint.Match.valueOf(in.readBytes().toUtf8()),
+                in.readByte() != 0);
     }
 }
