@@ -11,6 +11,7 @@ import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.recovery.RecoveredConfig;
 import io.trireme.deploy.recovery.StoreReplacement;
 import io.trireme.store.Bytes;
+import io.trireme.store.Members;
 import io.trireme.store.RangeOutcome;
 import io.trireme.store.RangeRequest;
 import io.trireme.store.Store;
@@ -18,7 +19,11 @@ import io.trireme.store.StoreException;
 import io.trireme.store.Transaction;
 import io.trireme.store.ratis.RatisStore;
 import io.trireme.store.ratis.SurvivingMember;
+import io.trireme.store.ratis.files.DamagedData;
+import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
+import io.trireme.store.ratis.files.Recoveries;
+import io.trireme.store.ratis.files.RepairRecord;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,7 +36,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -148,6 +155,27 @@ final class RecoverIT {
             requireOldStore(oldId);
             assertFalse(Files.exists(config().dataDir().resolve("recovering")));
         }
+    }
+
+    @Test
+    void everyRecoveredClusterIsRememberedThroughASelfRepair() throws IOException {
+        var replaced = new ArrayList<String>();
+        try (var members = LocalMembers.of(directory, 1)) {
+            for (String value : List.of("first", "second")) {
+                write(members.open(SURVIVOR), value);
+                members.close(SURVIVOR);
+                replaced.add(config().clusterId());
+                assertEquals(0, command.run(recover("--yes")), command.err::toString);
+            }
+        }
+
+        var member = new Members.Member(SURVIVOR, "127.0.0.1:1", Optional.empty(), false);
+        var repair =
+                new RepairRecord(
+                        RepairRecord.Stage.SETTING_ASIDE, Instant.EPOCH, member, 0, List.of());
+        new DamagedData(DataFolder.existing(config().dataDir()), repair).setAside();
+
+        assertEquals(replaced, Recoveries.read(config().dataDir()));
     }
 
     @Test

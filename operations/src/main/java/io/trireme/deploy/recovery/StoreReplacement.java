@@ -13,12 +13,14 @@ import io.trireme.store.ratis.SurvivingMember;
 import io.trireme.store.ratis.files.DamagedData;
 import io.trireme.store.ratis.files.DataDisk;
 import io.trireme.store.ratis.files.DataFolder;
+import io.trireme.store.ratis.files.Recoveries;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
@@ -66,7 +68,9 @@ public record StoreReplacement(ServerConfig recovered) {
                     StoreSettings.of(recovered).withDataFolder(built()),
                     backup,
                     new Revision(summary.revision().value() + revisionGap));
-            DataFolder.existing(built()).markRecovered();
+            var replaced = new ArrayList<>(Recoveries.read(recovered.dataDir()));
+            replaced.add(summary.origin().clusterId());
+            Recoveries.record(DataFolder.existing(built()), replaced);
             Files.delete(backup);
             try (var files = Files.walk(work())) {
                 for (Path file : files.toList()) {

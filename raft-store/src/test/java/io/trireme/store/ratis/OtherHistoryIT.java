@@ -28,6 +28,7 @@ import io.trireme.store.ratis.config.StoreUpkeep;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.Enrollment;
+import io.trireme.store.ratis.files.Recoveries;
 import io.trireme.store.ratis.membership.MemberAddresses;
 import io.trireme.store.ratis.membership.RemoteGroup;
 import io.trireme.store.ratis.membership.RepairSteps;
@@ -214,7 +215,7 @@ class OtherHistoryIT {
         put("production", 1);
 
         StoreConfig inPlace = restoreThirdInPlace();
-        DataFolder.existing(inPlace.dataFolder()).markRecovered();
+        recordRecovery(inPlace, group.config(third).clusterId());
 
         try (var _ = open(inPlace)) {
             assertMajorityRestarts();
@@ -232,16 +233,21 @@ class OtherHistoryIT {
         }
         put("production", 1);
 
+        recordRecovery(inPlace, "restored-from-production");
         try (var _ = open(inPlace)) {
             assertMajorityRestarts();
         }
 
         group.close(majority.getFirst());
-        DataFolder.existing(inPlace.dataFolder()).markRecovered();
+        recordRecovery(inPlace, group.config(third).clusterId());
         try (var _ = open(inPlace)) {
             assertDoesNotStart(group.config(majority.getFirst()), REPLACED);
             assertStops(group.store(majority.getLast()), REPLACED);
         }
+    }
+
+    private static void recordRecovery(StoreConfig config, String replaced) throws IOException {
+        Recoveries.record(DataFolder.existing(config.dataFolder()), List.of(replaced));
     }
 
     private void stopThirdOnceItIsRecorded() {

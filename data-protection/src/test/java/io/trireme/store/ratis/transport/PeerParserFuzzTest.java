@@ -109,7 +109,7 @@ final class PeerParserFuzzTest implements FuzzSuite {
                                 "run",
                                 point,
                                 HistoryPoint.Match.FORKED,
-                                true)),
+                                List.of("old"))),
                 frame(Calls.TRANSFER_LEADERSHIP.request(), transfer));
     }
 

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
  * the live RocksDB, {@code native} its code. {@code differs}, if it is there, says that the state
  * is not the other members', {@code removed} that those do without this member. {@code enrollment}
  * is what the group knows the folder by ({@link Enrollment}). {@code founder} says that the member
- * founded its cluster, {@code recovered} that a recovery created the directory. {@code retired}
- * says why the member must never run again on data that is intact.
+ * founded its cluster. {@code retired} says why the member must never run again on data that is
+ * intact.
  */
 public final class DataFolder {
     private static final String IDENTITY = "member";
@@ -33,7 +33,6 @@ public final class DataFolder {
     private static final String REMOVED = "removed";
     private static final String RETIRED = "retired";
     private static final String FOUNDER = "founder";
-    private static final String RECOVERED = "recovered";
 
     private final Path root;
     private volatile ClusterVersion version = ClusterVersion.INITIAL;
@@ -164,14 +163,6 @@ public final class DataFolder {
 
     public boolean isFounder() {
         return Files.exists(root.resolve(FOUNDER));
-    }
-
-    public void markRecovered() {
-        mark(RECOVERED, "a recovery from a lost quorum created this directory");
-    }
-
-    public static boolean isRecovered(Path root) {
-        return Files.exists(root.resolve(RECOVERED));
     }
 
     public Path raft() {

@@ -9,6 +9,7 @@ import io.trireme.store.StoreHistory;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.Enrollment;
+import io.trireme.store.ratis.files.Recoveries;
 import io.trireme.store.ratis.transport.Calls;
 import io.trireme.store.ratis.transport.HistoryMessage;
 import io.trireme.store.ratis.transport.PeerClient;
@@ -33,7 +34,7 @@ final class HistoryExchange {
 
     private final StoreConfig config;
     private final StoreHistory own;
-    private final boolean recovered;
+    private final List<String> recovered;
     private final String run = UUID.randomUUID().toString();
 
     /** The server at a member's address, compared with this one. */
@@ -58,7 +59,7 @@ final class HistoryExchange {
     HistoryExchange(StoreConfig config, StoreHistory own) {
         this.config = config;
         this.own = own;
-        this.recovered = DataFolder.isRecovered(config.dataFolder());
+        this.recovered = Recoveries.read(config.dataFolder());
     }
 
     HistoryMessage respond(HistoryMessage request) {
@@ -96,7 +97,7 @@ final class HistoryExchange {
                     || own.ancestors().contains(reply.cluster())) {
                 return Peer.UNKNOWN;
             }
-            return reply.recovered() ? Peer.SURVIVOR : Peer.SUCCESSOR;
+            return reply.recovered().contains(config.clusterId()) ? Peer.SURVIVOR : Peer.SUCCESSOR;
         }
         if (!reply.sender().equals(id) || reply.run().equals(run)) {
             return Peer.UNKNOWN;

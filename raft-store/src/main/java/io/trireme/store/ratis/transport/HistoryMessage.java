@@ -13,7 +13,7 @@ import java.util.List;
  *
  * @param run random for each start of the sender
  * @param match the result of looking for the receiver's point in the sender's history
- * @param recovered whether the sender began its cluster by a recovery from a lost quorum
+ * @param recovered the clusters that a recovery from a lost quorum has replaced on the sender
  */
 public record HistoryMessage(
         String cluster,
@@ -22,7 +22,7 @@ public record HistoryMessage(
         String run,
         HistoryPoint point,
         HistoryPoint.Match match,
-        boolean recovered) {
+        List<String> recovered) {
     byte[] encode() {
         var out = new ByteWriter(256);
         for (String field :
@@ -32,10 +32,11 @@ public record HistoryMessage(
                         sender,
                         run,
                         point.text(),
-                        match.name())) {
+                        match.name(),
+                        String.join("\n", recovered))) {
             out.writeBytes(Bytes.utf8(field));
         }
-        return out.writeByte(recovered ? 1 : 0).toBytes().array();
+        return out.toBytes().array();
     }
 
     static HistoryMessage decode(byte[] bytes) {
@@ -47,6 +48,6 @@ public record HistoryMessage(
                 in.readBytes().toUtf8(),
                 HistoryPoint.parse(in.readBytes().toUtf8()),
                 HistoryPoint.Match.valueOf(in.readBytes().toUtf8()),
-                in.readByte() != 0);
+                in.readBytes().toUtf8().lines().toList());
     }
 }
