@@ -33,24 +33,25 @@ class QuorumLossIT {
 
     @Test
     void aLeaderWithoutAQuorumResignsHoweverManyWritesItIsAskedFor() {
-        try (var group = new TestGroup(folder, StoreLimits.DEFAULT, 3).openAll();
-                var writers = Executors.newVirtualThreadPerTaskExecutor();
-                var clock = Executors.newSingleThreadScheduledExecutor()) {
+        try (var group = new TestGroup(folder, StoreLimits.DEFAULT, 3).openAll()) {
             String id = group.awaitLeader();
             RatisStore leader = group.store(id);
             var others = group.ids().stream().filter(other -> !other.equals(id)).toList();
             others.forEach(group::close);
             var acknowledged = new AtomicInteger();
-            var writing =
-                    clock.scheduleAtFixedRate(
-                            () -> writers.execute(() -> write(leader, acknowledged)),
-                            0,
-                            WRITE_MILLIS,
-                            TimeUnit.MILLISECONDS);
-            await().atMost(Duration.ofSeconds(20))
-                    .until(() -> leader.status().role() != StoreStatus.Role.LEADER);
-            // Nobody can append now, so nobody is left in doubt.
-            writing.cancel(false);
+            try (var writers = Executors.newVirtualThreadPerTaskExecutor();
+                    var clock = Executors.newSingleThreadScheduledExecutor()) {
+                var writing =
+                        clock.scheduleAtFixedRate(
+                                () -> writers.execute(() -> write(leader, acknowledged)),
+                                0,
+                                WRITE_MILLIS,
+                                TimeUnit.MILLISECONDS);
+                await().atMost(Duration.ofSeconds(20))
+                        .until(() -> leader.status().role() != StoreStatus.Role.LEADER);
+                writing.cancel(false);
+            }
+            // Nobody can append now, and this write shares no entry, so it is not left in doubt.
             assertInstanceOf(
                     StoreException.Unavailable.class,
                     assertThrows(StoreException.class, () -> leader.commit(WRITE)));
