@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -13,6 +14,8 @@ import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.history.HistoryClient;
+import io.trireme.deploy.history.HistoryRoutes;
 import io.trireme.deploy.join.KubeconfigText;
 import io.trireme.deploy.pki.CertificateAuthority;
 import io.trireme.deploy.pki.PrivateFolder;
@@ -40,6 +43,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Three servers in this process, and commands that have only a kubeconfig with a balancer's
@@ -49,6 +53,7 @@ import java.util.Map;
 final class RemoteAdministrationIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final List<String> NAMES = List.of("server-1", "server-2", "server-3");
+    private static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
     private static final List<ControlPlane> servers = new ArrayList<>();
 
     @TempDir private static Path directory;
@@ -149,7 +154,7 @@ final class RemoteAdministrationIT {
     }
 
     @Test
-    void memberIsReplacedAndLeadershipMoves() throws IOException {
+    void memberIsReplacedAndLeadershipMoves() throws IOException, InterruptedException {
         JsonNode members = run(admin, "store member list");
         assertEquals(run("--dir=" + cluster.folder(), "store member list"), members);
         for (String name : List.of("server-2", "server-1")) {
@@ -173,7 +178,9 @@ final class RemoteAdministrationIT {
                                         "store member remove server-2 --dry-run"));
 
         assertEquals(2, run(admin, "store member remove server-3").path("members").size());
+        createAndDeleteConfigMap();
         PrivateFolder.delete(cluster.configuration("server-3").dataDir());
+        PrivateFolder.delete(cluster.configuration("server-3").backups().directory());
         servers.add(open("server-3", "--join=true"));
         String add = "store member add server-3 --peer=" + members.at("/members/2/peer").asString();
         assertTrue(run(admin, add).at("/members/2/learner").asBoolean());
@@ -182,6 +189,47 @@ final class RemoteAdministrationIT {
 
         assertEquals(members, run(admin, "store member list"));
         awaitReady();
+        assertUndeleteWorksThroughTheNewServer();
+    }
+
+    private static AdminClient client(int server) {
+        var api = cluster.layout().servers().get(server).api();
+        return new AdminClient(Endpoint.asAdmin(api, pki()), AdminClient.TIMEOUT);
+    }
+
+    private static void createAndDeleteConfigMap() throws IOException, InterruptedException {
+        try (var client = client(0)) {
+            await().atMost(LIMIT)
+                    .until(() -> client.call(ApiCall.get(HistoryRoutes.HISTORY)).success());
+            client.post(
+                    CONFIG_MAPS,
+                    Map.of("metadata", Map.of("name", "lost"), "data", Map.of("a", "b")),
+                    JsonNode.class);
+            client.send(new ApiCall("DELETE", CONFIG_MAPS + "/lost", new TreeMap<>(), new byte[0]));
+        }
+    }
+
+    private void assertUndeleteWorksThroughTheNewServer() throws IOException, InterruptedException {
+        String text =
+                Files.readString(directory.resolve("alice"))
+                        .replace(
+                                balancer.address().toString(),
+                                cluster.layout().servers().getLast().api().url().toString());
+        String newServer = "--kubeconfig=" + Files.writeString(laptop.resolve("config"), text);
+        try (var client = client(2)) {
+            var ownArchive = new HistoryClient(client);
+            await().atMost(LIMIT)
+                    .until(() -> client.call(ApiCall.get(HistoryRoutes.HISTORY)).success());
+            assertThrows(IOException.class, () -> ownArchive.plan("cm", "default", "lost", 0));
+
+            assertEquals(2, run(newServer, "history cm lost").path("versions").size());
+            run(newServer, "undelete cm lost --yes");
+            fails(1, "no deletion of", newServer, "undelete cm never --yes");
+
+            assertEquals(
+                    "b",
+                    client.get(CONFIG_MAPS + "/lost", JsonNode.class).at("/data/a").asString());
+        }
     }
 
     @Test

@@ -9,6 +9,9 @@ import io.trireme.client.ApiTransport;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.admin.Endpoint;
+import io.trireme.deploy.admin.RemoteCluster;
+import io.trireme.deploy.admin.ServerDiscovery.Server;
+import io.trireme.deploy.config.ConfigException;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -18,8 +21,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 
 /** The calls of {@code trireme history} and {@code trireme undelete}, made as the user. */
@@ -31,13 +36,29 @@ public final class HistoryClient implements AutoCloseable {
     private static final Duration CALL_LIMIT = Duration.ofSeconds(70);
 
     private final ApiTransport transport;
+    private final Optional<AdminClient> cluster;
 
+    /** The server whose archive is read. It stays the same for the pages of a plan. */
+    private ApiTransport archive;
+
+    /** A client that reads only the archive of the server that it reaches. */
     public HistoryClient(ApiTransport transport) {
-        this.transport = transport;
+        this(transport, Optional.empty());
     }
 
+    private HistoryClient(ApiTransport transport, Optional<AdminClient> cluster) {
+        this.transport = transport;
+        this.cluster = cluster;
+        this.archive = transport;
+    }
+
+    /**
+     * A client that asks the other servers for what one's archive lacks, as a new server's does.
+     */
     public static HistoryClient open(Endpoint endpoint) {
-        return new HistoryClient(new AdminClient(endpoint, CALL_LIMIT));
+        var servers = new RemoteCluster(endpoint, AdminClient.TIMEOUT);
+        var client = new AdminClient(() -> endpoint, servers, CALL_LIMIT);
+        return new HistoryClient(client, Optional.of(client));
     }
 
     public ObjectHistory versions(HistoryQuery query, boolean showSecrets)
@@ -90,16 +111,53 @@ public final class HistoryClient implements AutoCloseable {
     }
 
     private <T> T read(String target, Class<T> type) throws IOException, InterruptedException {
+        return JsonMapper.shared().treeToValue(readArchive(ApiCall.get(target)), type);
+    }
+
+    private JsonNode readArchive(ApiCall call) throws IOException, InterruptedException {
         try {
-            return JsonMapper.shared().treeToValue(send(ApiCall.get(target)), type);
+            return send(archive, call);
         } catch (ApiClientException e) {
-            throw new IOException(HistoryText.printable(e.getMessage()), e);
+            var reasons = new StringJoiner("; ").add(e.getMessage());
+            Optional<JsonNode> found =
+                    e.isNotFound() || e.isUnavailable()
+                            ? readOtherArchives(call, reasons)
+                            : Optional.empty();
+            return found.orElseThrow(
+                    () -> new IOException(HistoryText.printable(reasons.toString()), e));
         }
+    }
+
+    /**
+     * @param reasons receives why an archive could not be read
+     */
+    private Optional<JsonNode> readOtherArchives(ApiCall call, StringJoiner reasons)
+            throws InterruptedException {
+        List<Server> servers;
+        try {
+            servers = cluster.isPresent() ? cluster.get().servers() : List.of();
+        } catch (IOException | ConfigException e) {
+            reasons.add("the other servers' archives were not read: " + e.getMessage());
+            return Optional.empty();
+        }
+        for (Server server : servers) {
+            ApiTransport other = cluster.orElseThrow().on(server.name());
+            try {
+                JsonNode found = send(other, call);
+                archive = other;
+                return Optional.of(found);
+            } catch (ApiClientException e) {
+                if (!e.isNotFound()) {
+                    reasons.add(server.name() + "'s archive was not read: " + e.getMessage());
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     Optional<JsonNode> find(String path) throws InterruptedException {
         try {
-            return Optional.of(send(ApiCall.get(path)));
+            return Optional.of(send(transport, ApiCall.get(path)));
         } catch (ApiClientException e) {
             if (e.isNotFound()) {
                 return Optional.empty();
@@ -126,15 +184,16 @@ public final class HistoryClient implements AutoCloseable {
             throws InterruptedException {
         var headers = new TreeMap<>(Map.of("accept", "application/json", "content-type", type));
         return send(
+                transport,
                 new ApiCall(method, path + "?fieldManager=" + MANAGER, headers, Json.write(body)));
     }
 
     /**
      * @throws ApiClientException also if no response arrives, then with the code 504
      */
-    private JsonNode send(ApiCall call) throws InterruptedException {
+    private static JsonNode send(ApiTransport server, ApiCall call) throws InterruptedException {
         try {
-            return Json.parseWrapped(new ApiClient(transport).send(call));
+            return Json.parseWrapped(new ApiClient(server).send(call));
         } catch (ApiUnreachableException e) {
             throw new ApiClientException(ApiStatus.bare(504, "Timeout", e.getMessage()));
         }
