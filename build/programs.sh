@@ -12,7 +12,8 @@ apt_updated=
 install_package() {
   command -v apt-get >/dev/null || return 1
   if [ -z "$apt_updated" ]; then as_root apt-get update -qq && apt_updated=1; fi
-  as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null
+  # A machine that has just booted is often installing its own updates.
+  as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq -o DPkg::Lock::Timeout=600 --no-install-recommends "$@" >/dev/null
 }
 
 need_jdk() {

@@ -121,6 +121,7 @@ final class TriremeScriptTest {
         String output = run("up").output();
 
         assertTrue(Files.readString(installed).endsWith(" openjdk-25-jdk-headless\n"), output);
+        assertTrue(Files.readString(installed).contains(" -o DPkg::Lock::Timeout="), output);
         assertTrue(output.contains("trireme: running: sudo apt-get update"), output);
         assertTrue(output.contains("trireme: building"), output);
     }
