@@ -1,5 +1,7 @@
 package io.trireme.store.ratis;
 
+import static io.trireme.store.ratis.MembershipAssertions.assertChanged;
+
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,7 +16,6 @@ import io.trireme.store.KeyRange;
 import io.trireme.store.KeyValue;
 import io.trireme.store.LeaseId;
 import io.trireme.store.Members.Candidate;
-import io.trireme.store.MembershipOutcome;
 import io.trireme.store.Operation;
 import io.trireme.store.PutOptions;
 import io.trireme.store.RangeOutcome;
@@ -146,10 +147,10 @@ class BackupIT {
         String lost = group.follower();
         group.close(lost);
         DataFolder.deleteTree(group.dataFolder(lost));
-        assertInstanceOf(MembershipOutcome.Changed.class, leader.members().remove(lost));
+        assertChanged(() -> leader.members().remove(lost));
         group.openWaiting(lost);
         var candidate = new Candidate(Optional.of(lost), group.address(lost), false);
-        assertInstanceOf(MembershipOutcome.Changed.class, leader.members().add(candidate));
+        assertChanged(() -> leader.members().add(candidate));
         group.takenIn(lost);
         await().atMost(Duration.ofSeconds(60))
                 .until(() -> group.store(lost).status().revision().equals(present));

@@ -2,6 +2,7 @@ package io.trireme.store.ratis;
 
 import static io.trireme.store.ClusterVersion.CURRENT;
 import static io.trireme.store.ClusterVersion.INITIAL;
+import static io.trireme.store.ratis.MembershipAssertions.assertChanged;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -10,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.store.Backup;
 import io.trireme.store.ClusterVersion;
-import io.trireme.store.MembershipOutcome;
 import io.trireme.store.Revision;
 import io.trireme.store.VersionOutcome;
 import io.trireme.store.backup.BackupOrigin;
@@ -75,9 +75,8 @@ class ClusterVersionIT {
             awaitCurrent(group);
             assertEquals("trireme-store 6", format(group, follower));
 
-            var planned = leader.members().dryRun().remove(follower);
-            assertEquals(
-                    2, assertInstanceOf(MembershipOutcome.Changed.class, planned).members().size());
+            var planned = assertChanged(() -> leader.members().dryRun().remove(follower));
+            assertEquals(2, planned.members().size());
             assertEquals(3, leader.members().all().size());
         }
     }

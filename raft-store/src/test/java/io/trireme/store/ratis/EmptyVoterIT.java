@@ -1,5 +1,7 @@
 package io.trireme.store.ratis;
 
+import static io.trireme.store.ratis.MembershipAssertions.assertChanged;
+
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,7 +14,6 @@ import com.codahale.metrics.MetricRegistry;
 import io.trireme.store.Bytes;
 import io.trireme.store.KeyRange;
 import io.trireme.store.Members.Candidate;
-import io.trireme.store.MembershipOutcome;
 import io.trireme.store.RangeOutcome;
 import io.trireme.store.RangeRequest;
 import io.trireme.store.Store;
@@ -177,7 +178,7 @@ class EmptyVoterIT {
         group.close(lost);
 
         Store leader = group.store(group.awaitLeader());
-        assertInstanceOf(MembershipOutcome.Changed.class, leader.members().remove(lost));
+        assertChanged(() -> leader.members().remove(lost));
         RatisStore removed = group.open(lost);
         until(() -> removed.fault().isDone());
         assertTrue(removed.status().fault().orElseThrow().contains("is running without it"));
@@ -185,7 +186,7 @@ class EmptyVoterIT {
 
         RatisStore joining = group.openWaiting(lost);
         var candidate = new Candidate(Optional.of(lost), group.address(lost), false);
-        assertInstanceOf(MembershipOutcome.Changed.class, leader.members().add(candidate));
+        assertChanged(() -> leader.members().add(candidate));
         group.takenIn(lost);
         until(() -> joining.status().role() == StoreStatus.Role.FOLLOWER);
         put(joining, 20, 30);
@@ -262,10 +263,10 @@ class EmptyVoterIT {
     /** Removes a member, takes it in again with an empty folder, and stops it. */
     private void replace(String id) {
         Store leader = group.store(group.awaitLeader());
-        assertInstanceOf(MembershipOutcome.Changed.class, leader.members().remove(id));
+        assertChanged(() -> leader.members().remove(id));
         group.openWaiting(id);
         var candidate = new Candidate(Optional.of(id), group.address(id), false);
-        assertInstanceOf(MembershipOutcome.Changed.class, leader.members().add(candidate));
+        assertChanged(() -> leader.members().add(candidate));
         group.takenIn(id);
         awaitEnrolled(id);
         until(

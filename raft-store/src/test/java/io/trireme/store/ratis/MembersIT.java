@@ -1,5 +1,7 @@
 package io.trireme.store.ratis;
 
+import static io.trireme.store.ratis.MembershipAssertions.assertChanged;
+
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -117,10 +119,6 @@ class MembersIT {
         assertEquals(expected, refused.refusal(), refused::sentence);
     }
 
-    private static Member assertChanged(MembershipOutcome outcome) {
-        return assertInstanceOf(Changed.class, outcome, outcome::toString).member();
-    }
-
     private Candidate learner(String id) {
         return new Candidate(Optional.of(id), group.address(id), true);
     }
@@ -149,7 +147,7 @@ class MembersIT {
         assertThrows(StoreException.Unavailable.class, joining::currentRevision);
         RatisStore follower = group.store(group.follower());
 
-        Member taken = assertChanged(follower.members().add(learner(id)));
+        Member taken = assertChanged(() -> follower.members().add(learner(id))).member();
         assertEquals(
                 new Member(id, group.address(id), Optional.of(group.clientUrl(id)), true), taken);
         group.takenIn(id);
@@ -208,9 +206,9 @@ class MembersIT {
             try {
                 group.close(lost);
                 DataFolder.deleteTree(group.dataFolder(lost));
-                assertChanged(survivors.getFirst().members().remove(lost));
+                assertChanged(() -> survivors.getFirst().members().remove(lost));
                 RatisStore fresh = group.openWaiting(lost);
-                assertChanged(survivors.getLast().members().add(learner(lost)));
+                assertChanged(() -> survivors.getLast().members().add(learner(lost)));
                 group.takenIn(lost);
                 promoteWhenInSync(lost);
                 int written = acknowledged.size();
@@ -240,16 +238,16 @@ class MembersIT {
     void whoWasTakenInCommitsWhileTheNextOneCopies() throws Exception {
         String first = group.follower();
         group.close(first);
-        assertChanged(leader().members().remove(first));
+        assertChanged(() -> leader().members().remove(first));
         String id = group.newcomer();
         group.openWaiting(id);
-        assertChanged(leader().members().add(learner(id)));
+        assertChanged(() -> leader().members().add(learner(id)));
         group.takenIn(id);
         promoteWhenInSync(id);
         String leader = group.awaitLeader();
         for (String other : group.ids()) {
             if (!other.equals(first) && !other.equals(leader)) {
-                assertChanged(leader().members().remove(other));
+                assertChanged(() -> leader().members().remove(other));
                 group.close(other);
             }
         }
@@ -339,11 +337,11 @@ class MembersIT {
     void aLearnerThatWasDroppedGoesOnFromWhatItHas() {
         String id = group.newcomer();
         group.openWaiting(id);
-        assertChanged(leader().members().add(learner(id)));
+        assertChanged(() -> leader().members().add(learner(id)));
         group.takenIn(id);
-        assertChanged(leader().members().remove(id));
+        assertChanged(() -> leader().members().remove(id));
         put(leader(), 50, 100);
-        assertChanged(leader().members().add(learner(id)));
+        assertChanged(() -> leader().members().add(learner(id)));
         promoteWhenInSync(id);
         awaitMembers(4, 0);
     }
@@ -353,7 +351,7 @@ class MembersIT {
         String id = group.awaitLeader();
         RatisStore removed = group.store(id);
         // The leader hands its leadership on first.
-        Member gone = assertChanged(removed.members().remove(id));
+        Member gone = assertChanged(() -> removed.members().remove(id)).member();
         assertEquals(id, gone.id());
         until(() -> removed.fault().isDone());
         String why = removed.status().fault().orElseThrow();
@@ -375,16 +373,18 @@ class MembersIT {
         group.openWaiting(id);
         assertRefused(Refusal.UNHEALTHY, leader().members().add(learner(id)));
         assertRefused(Refusal.UNHEALTHY, leader().members().update(live, "127.0.0.1:9"));
-        assertChanged(leader().members().remove(dead));
+        assertChanged(() -> leader().members().remove(dead));
         assertRefused(Refusal.UNHEALTHY, leader().members().update(live, "127.0.0.1:9"));
         // The second voter of two leaves, and the last stays.
-        assertChanged(leader().members().remove(live));
+        assertChanged(() -> leader().members().remove(live));
         group.close(live);
         assertRefused(Refusal.NOT_ENOUGH_MEMBERS, leader().members().remove(group.awaitLeader()));
         put(leader(), 50, 60);
         // From one voter to two again, without learning first.
         assertChanged(
-                leader().members().add(new Candidate(Optional.empty(), group.address(id), false)));
+                () ->
+                        leader().members()
+                                .add(new Candidate(Optional.empty(), group.address(id), false)));
         group.takenIn(id);
         put(group.store(id), 60, 70);
     }
@@ -422,7 +422,7 @@ class MembersIT {
         assertRefused(Refusal.ADDRESS_IN_USE, leader().members().update(id, group.address(other)));
         String before = group.address(id);
         group.moveTo(id, TestGroup.freePorts(1).getFirst());
-        assertChanged(leader().members().update(id, group.address(id)));
+        assertChanged(() -> leader().members().update(id, group.address(id)));
         group.close(id);
         put(leader(), 50, 60);
         RatisStore moved = group.open(id);
@@ -453,8 +453,12 @@ class MembersIT {
 
         try (var addresses = new MemberAddresses(group.config(id), members)) {
             assertChanged(
-                    addresses.update(
-                            group.address(id), Optional.empty(), false, Duration.ofSeconds(30)));
+                    () ->
+                            addresses.update(
+                                    group.address(id),
+                                    Optional.empty(),
+                                    false,
+                                    Duration.ofSeconds(30)));
         }
 
         await().atMost(Duration.ofSeconds(60))

@@ -1,5 +1,7 @@
 package io.trireme.store.ratis;
 
+import static io.trireme.store.ratis.MembershipAssertions.assertChanged;
+
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -211,7 +213,7 @@ class OtherHistoryIT {
     @Test
     void recoveryOnAServerThatAnOperatorHasRemovedStopsNobody() throws Exception {
         stopThirdOnceItIsRecorded();
-        assertInstanceOf(MembershipOutcome.Changed.class, leader().members().remove(third));
+        assertChanged(() -> leader().members().remove(third));
         put("production", 1);
 
         StoreConfig inPlace = restoreThirdInPlace();

@@ -1,9 +1,10 @@
 package io.trireme.store.ratis;
 
+import static io.trireme.store.ratis.MembershipAssertions.assertChanged;
+
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,7 +14,6 @@ import com.codahale.metrics.MetricRegistry;
 import io.trireme.store.Bytes;
 import io.trireme.store.KeyRange;
 import io.trireme.store.Members;
-import io.trireme.store.MembershipOutcome;
 import io.trireme.store.RangeOutcome;
 import io.trireme.store.RangeRequest;
 import io.trireme.store.Revision;
@@ -387,7 +387,7 @@ class SelfRepairIT {
     }
 
     private void removeAsOperator() {
-        assertInstanceOf(MembershipOutcome.Changed.class, leader().members().remove(victim));
+        assertChanged(() -> leader().members().remove(victim));
     }
 
     private void assertRepairs(int keys) {
