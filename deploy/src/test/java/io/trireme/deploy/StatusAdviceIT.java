@@ -127,6 +127,20 @@ final class StatusAdviceIT {
     }
 
     @Test
+    void waitingServerIsToBeAddedAndNotPromoted() throws IOException {
+        var _ = LocalCluster.forThisProcess(directory, 3);
+        giveEachServerItsOwnHost(3);
+        ServerConfig waiting = ServerConfig.load(file(3), List.of("--join=true"));
+
+        try (var _ = Server.open(waiting, InstantSource.system(), new SecureRandom())) {
+            awaitStatus(3, status -> status.contains("trireme store member add server-3"));
+            String status = status(3, "-o=json");
+            assertTrue(status.contains("not-a-member"), status);
+            assertFalse(status.contains("promote"), status);
+        }
+    }
+
+    @Test
     void lostAddressIsReportedOnlyOnTheServersMachine() throws IOException {
         var _ = LocalCluster.forThisProcess(directory, 1);
         Files.writeString(

@@ -22,7 +22,14 @@ final class StoreProblems {
                     .flatMap(ServerReport.Details::lastRepair)
                     .filter(start -> start.plus(REPAIR_WARNING).isAfter(view.time()))
                     .ifPresent(start -> problems.add(repair(server.name(), start, view.time())));
-            if (!server.votes() && server.isReachable()) {
+            // A server that waits to be added knows only itself, and lists itself as a learner.
+            if (view.voters() == 0) {
+                problems.add(
+                        Problem.warning(
+                                "not-a-member",
+                                server.name() + " is waiting to be added to the cluster",
+                                "trireme store member add " + server.name()));
+            } else if (!server.votes() && server.isReachable()) {
                 problems.add(
                         Problem.warning(
                                 "learner",

@@ -39,8 +39,9 @@ final class StatusObserver {
         JsonNode report = server.get(ClusterApi.CLUSTER);
         Duration at = journal.now();
         List<String> problems = problems(report);
-        // A server that waits to be added knows no members to report on.
-        boolean waiting = report.path("servers").isEmpty() && problems.contains(NO_QUORUM);
+        // A server that waits to be added knows no other members to report on.
+        boolean waiting =
+                report.at("/quorum/voters").asInt(-1) == 0 && problems.contains(NO_QUORUM);
         if (!waiting && at.minus(sent).compareTo(LATENCY_MAX) < 0) {
             journal.observe(new Status(at, problems));
         }
