@@ -133,7 +133,8 @@ final class StatusAdviceIT {
         ServerConfig waiting = ServerConfig.load(file(3), List.of("--join=true"));
 
         try (var _ = Server.open(waiting, InstantSource.system(), new SecureRandom())) {
-            awaitStatus(3, status -> status.contains("trireme store member add server-3"));
+            String add = "trireme store member add server-3 --peer " + waiting.raftBind();
+            awaitStatus(3, status -> status.contains(add));
             String status = status(3, "-o=json");
             assertTrue(status.contains("not-a-member"), status);
             assertFalse(status.contains("promote"), status);

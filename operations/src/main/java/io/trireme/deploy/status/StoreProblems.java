@@ -28,7 +28,8 @@ final class StoreProblems {
                         Problem.warning(
                                 "not-a-member",
                                 server.name() + " is waiting to be added to the cluster",
-                                "trireme store member add " + server.name()));
+                                "trireme store member add %s --peer %s"
+                                        .formatted(server.name(), server.member().address())));
             } else if (!server.votes() && server.isReachable()) {
                 problems.add(
                         Problem.warning(
