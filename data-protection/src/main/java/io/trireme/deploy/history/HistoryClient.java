@@ -10,7 +10,6 @@ import io.trireme.client.ApiUnreachableException;
 import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.admin.RemoteCluster;
-import io.trireme.deploy.admin.ServerDiscovery.Server;
 import io.trireme.deploy.config.ConfigException;
 
 import tools.jackson.databind.JsonNode;
@@ -24,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.StringJoiner;
 import java.util.TreeMap;
 
 /** The calls of {@code trireme history} and {@code trireme undelete}, made as the user. */
@@ -87,7 +85,8 @@ public final class HistoryClient implements AutoCloseable {
                         + new HistoryQuery(kind, namespace, name, Instant.EPOCH, false, false, 1)
                                 .encoded()
                         + "&revision=";
-        UndeletePlan first = read(target + revision, UndeletePlan.class);
+        var unread = new ArrayList<String>();
+        UndeletePlan first = latestPlan(target + revision, unread);
         var steps = new ArrayList<>(first.steps());
         while (steps.size() < first.total()) {
             UndeletePlan page =
@@ -99,60 +98,97 @@ public final class HistoryClient implements AutoCloseable {
             }
             steps.addAll(page.steps());
         }
+        var notes = new ArrayList<>(first.notes());
+        if (first.gapFollows()) {
+            unread.stream().map(HistoryText::printable).forEach(notes::add);
+        }
         return new UndeletePlan(
                 first.target(),
                 first.revision(),
                 first.time(),
-                first.notes(),
+                notes,
                 steps,
                 first.total(),
                 first.left(),
                 first.complete());
     }
 
-    private <T> T read(String target, Class<T> type) throws IOException, InterruptedException {
-        return JsonMapper.shared().treeToValue(readArchive(ApiCall.get(target)), type);
-    }
-
-    private JsonNode readArchive(ApiCall call) throws IOException, InterruptedException {
-        try {
-            return send(archive, call);
-        } catch (ApiClientException e) {
-            var reasons = new StringJoiner("; ").add(e.getMessage());
-            Optional<JsonNode> found =
-                    e.isNotFound() || e.isUnavailable()
-                            ? readOtherArchives(call, reasons)
-                            : Optional.empty();
-            return found.orElseThrow(
-                    () -> new IOException(HistoryText.printable(reasons.toString()), e));
+    /** Returns a plan's first page, from another archive if this one may lack a later deletion. */
+    private UndeletePlan latestPlan(String target, List<String> reasons)
+            throws IOException, InterruptedException {
+        UndeletePlan latest = read(target, UndeletePlan.class);
+        if (!latest.gapFollows()) {
+            return latest;
         }
-    }
-
-    /**
-     * @param reasons receives why an archive could not be read
-     */
-    private Optional<JsonNode> readOtherArchives(ApiCall call, StringJoiner reasons)
-            throws InterruptedException {
-        List<Server> servers;
-        try {
-            servers = cluster.isPresent() ? cluster.get().servers() : List.of();
-        } catch (IOException | ConfigException e) {
-            reasons.add("the other servers' archives were not read: " + e.getMessage());
-            return Optional.empty();
-        }
-        for (Server server : servers) {
-            ApiTransport other = cluster.orElseThrow().on(server.name());
-            try {
-                JsonNode found = send(other, call);
-                archive = other;
-                return Optional.of(found);
-            } catch (ApiClientException e) {
-                if (!e.isNotFound()) {
-                    reasons.add(server.name() + "'s archive was not read: " + e.getMessage());
+        for (Archive other : archives(reasons)) {
+            Optional<UndeletePlan> plan = other.read(target, UndeletePlan.class, reasons);
+            if (plan.isPresent() && plan.get().revision() >= latest.revision()) {
+                latest = plan.get();
+                archive = other.server();
+                if (!latest.gapFollows()) {
+                    break;
                 }
             }
         }
-        return Optional.empty();
+        return latest;
+    }
+
+    private <T> T read(String target, Class<T> type) throws IOException, InterruptedException {
+        try {
+            return get(archive, target, type);
+        } catch (ApiClientException e) {
+            var reasons = new ArrayList<>(List.of(e.getMessage()));
+            if (e.isNotFound() || e.isUnavailable()) {
+                for (Archive other : archives(reasons)) {
+                    Optional<T> found = other.read(target, type, reasons);
+                    if (found.isPresent()) {
+                        archive = other.server();
+                        return found.get();
+                    }
+                }
+            }
+            throw new IOException(HistoryText.printable(String.join("; ", reasons)), e);
+        }
+    }
+
+    private List<Archive> archives(List<String> reasons) throws InterruptedException {
+        if (cluster.isEmpty()) {
+            return List.of();
+        }
+        try {
+            return cluster.get().servers().stream()
+                    .map(server -> new Archive(server.name(), cluster.get().on(server.name())))
+                    .toList();
+        } catch (IOException | ConfigException e) {
+            reasons.add("the other servers' archives were not read: " + e.getMessage());
+            return List.of();
+        }
+    }
+
+    private record Archive(String name, ApiTransport server) {
+        /**
+         * @param reasons receives why nothing is returned, unless it has that reason already
+         */
+        <T> Optional<T> read(String target, Class<T> type, List<String> reasons)
+                throws InterruptedException {
+            try {
+                return Optional.of(get(server, target, type));
+            } catch (ApiClientException e) {
+                // After a semicolon, each server says when its own archive begins.
+                String cause = e.getMessage().split(";", 2)[0];
+                if (!e.isNotFound()) {
+                    reasons.add(name + "'s archive was not read: " + e.getMessage());
+                } else if (reasons.stream().noneMatch(reason -> reason.contains(cause))) {
+                    reasons.add("on " + name + ", " + e.getMessage());
+                }
+                return Optional.empty();
+            }
+        }
+    }
+
+    private static <T> T get(ApiTransport server, String target, Class<T> type)
+            throws InterruptedException {
+        return JsonMapper.shared().treeToValue(send(server, ApiCall.get(target)), type);
     }
 
     Optional<JsonNode> find(String path) throws InterruptedException {

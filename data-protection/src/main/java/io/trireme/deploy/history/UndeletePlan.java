@@ -23,6 +23,14 @@ public record UndeletePlan(
         int total,
         List<Left> left,
         boolean complete) {
+    /** The note that makes a client ask the other servers for their plans. */
+    static final String GAP_FOLLOWS =
+            "The archive has a gap after this deletion, which may hide a later deletion.";
+
+    boolean gapFollows() {
+        return notes.contains(GAP_FOLLOWS);
+    }
+
     /**
      * @param path of the object in the API
      * @param object as it was before the deletion began

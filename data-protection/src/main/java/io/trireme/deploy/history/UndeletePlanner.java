@@ -48,6 +48,11 @@ record UndeletePlanner(
         Deletion deletion = deletions.getFirst();
         var notes = new ArrayList<String>();
         Selection selection = select(target, deletion, notes);
+        if (spans.subList(0, spans.size() - 1).stream()
+                .map(ChangeHistory.Span::last)
+                .anyMatch(end -> !deletion.before().isAfter(end) && atMost.isAfter(end))) {
+            notes.add(UndeletePlan.GAP_FOLLOWS);
+        }
         if (deletions.size() > 1) {
             notes.add(
                     "It was also deleted earlier; --revision "
