@@ -61,6 +61,10 @@ final class SchemaNode {
                 (name, node) -> {
                     if (node.type.isPresent()) {
                         Escapes.escape(name).ifPresent(id -> namesByIdentifier.put(id, name));
+                        // A reserved word may also follow a dot unescaped.
+                        if (Escapes.isReserved(name)) {
+                            namesByIdentifier.put(name, name);
+                        }
                     }
                 });
         type = type(typeName);

@@ -18,6 +18,8 @@ final class CustomResourcesTest {
     private static final String DEFINITIONS =
             "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
     private static final String WIDGETS = "/apis/shop.example.com/v1/namespaces/default/widgets";
+    private static final String SPEC_SCHEMA =
+            "/spec/versions/0/schema/openAPIV3Schema/properties/spec";
     private static final String DEFINITION =
             """
             {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
@@ -52,6 +54,13 @@ final class CustomResourcesTest {
         assertEquals(201, created.status(), created.body());
         await(() -> established(registry));
         // Resources wait for what another server may have established just now, discovery does not.
+        registry.catchUp();
+    }
+
+    private static void change(TestRegistry registry, String jsonPatch)
+            throws InterruptedException {
+        var changed = registry.patch("json", DEFINITIONS + "/widgets.shop.example.com", jsonPatch);
+        assertEquals(200, changed.status(), changed.body());
         registry.catchUp();
     }
 
@@ -256,6 +265,30 @@ final class CustomResourcesTest {
                                     "Content-Type", "application/strategic-merge-patch+json"),
                             "{}");
             assertEquals(415, answer.status());
+        }
+    }
+
+    @Test
+    void ruleReadsAFieldThatIsNamedLikeAReservedWord() throws Exception {
+        try (var registry = TestRegistry.open()) {
+            define(registry);
+            change(
+                    registry,
+                    """
+                    [{"op": "add", "path": "%1$s/properties/namespace", "value": {"type": "string"}},
+                     {"op": "add", "path": "%1$s/x-kubernetes-validations",
+                      "value": [{"rule": "!has(self.namespace) || self.namespace != 'kube-system'"}]}]
+                    """
+                            .formatted(SPEC_SCHEMA));
+            create(registry, "a", "red");
+            String patch = "{\"spec\": {\"namespace\": \"%s\"}}";
+
+            assertEquals(
+                    200, registry.patch("merge", WIDGETS + "/a", patch.formatted("shop")).status());
+            assertEquals(
+                    422,
+                    registry.patch("merge", WIDGETS + "/a", patch.formatted("kube-system"))
+                            .status());
         }
     }
 }
