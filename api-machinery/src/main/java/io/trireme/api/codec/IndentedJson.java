@@ -9,9 +9,17 @@ import java.io.ByteArrayOutputStream;
  * spaces: each field and element on a line of its own, empty objects and lists closed at once, the
  * characters that HTML minds escaped, no line end after the last brace.
  *
- * <p>Works on bytes as they pass, so that a long list is never held as a tree.
+ * <p>Works on bytes as they pass, so that a long list is never held as a tree. Indentation can make
+ * a deeply nested value hundreds of times as large, so the rest of a piece stays on one line once
+ * the piece has used its share.
  */
 public final class IndentedJson {
+    /** The indentation that a byte of JSON earns. A CRD without descriptions needs about half. */
+    public static final int INDENT_PER_BYTE = 8;
+
+    /** The indentation that may be written before it is earned. */
+    public static final int INDENT_RESERVE_BYTES = 256 << 10;
+
     private static final byte[] INDENT = "  ".getBytes(US_ASCII);
 
     /** Both in UTF-8 E2 80 and one of these: line ends in JavaScript, though not in JSON. */
@@ -29,6 +37,7 @@ public final class IndentedJson {
     }
 
     private final ByteArrayOutputStream out;
+    private long indentLeft;
     private int depth;
     private boolean inText;
     private boolean escaped;
@@ -53,6 +62,7 @@ public final class IndentedJson {
      * @param length how many bytes of the buffer count; no piece ends within a character
      */
     public void append(byte[] json, int length) {
+        indentLeft = INDENT_RESERVE_BYTES + (long) INDENT_PER_BYTE * length;
         for (int i = 0; i < length; i++) {
             byte one = json[i];
             if (!inText) {
@@ -146,6 +156,10 @@ public final class IndentedJson {
     }
 
     private void newLine() {
+        indentLeft -= (long) depth * INDENT.length;
+        if (indentLeft < 0) {
+            return;
+        }
         out.write('\n');
         for (int i = 0; i < depth; i++) {
             out.writeBytes(INDENT);

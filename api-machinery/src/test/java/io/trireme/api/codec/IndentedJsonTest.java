@@ -1,6 +1,7 @@
 package io.trireme.api.codec;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -73,5 +74,16 @@ final class IndentedJsonTest {
         assertEquals(
                 "\"\\u003ca href\\u003e \\u0026 \\u2028\\u2029 \u2027 \u00e2\"",
                 indented("\"<a href> & \u2028\u2029 \u2027 \u00e2\""));
+    }
+
+    @Test
+    void deeplyNestedValueStaysInProportion() {
+        byte[] json =
+                ("[".repeat(490) + "0" + ",0".repeat(700_000) + "]".repeat(490)).getBytes(UTF_8);
+
+        byte[] indented = IndentedJson.of(json);
+
+        assertTrue(indented.length < 10 * json.length, () -> indented.length + " bytes");
+        assertEquals(Json.parse(json), Json.parse(indented));
     }
 }

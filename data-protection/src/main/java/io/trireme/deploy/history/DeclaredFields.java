@@ -1,6 +1,7 @@
 package io.trireme.deploy.history;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.List;
@@ -21,11 +22,14 @@ final class DeclaredFields {
 
     private DeclaredFields() {}
 
-    /** Returns a copy. A missing object stays missing. */
+    /** A missing object stays missing. */
     static JsonNode of(JsonNode object) {
-        JsonNode copy = object.deepCopy();
-        if (copy instanceof ObjectNode root && !declaresStatus(object)) {
-            root.remove("status");
+        if (object.isMissingNode()) {
+            return object;
+        }
+        ObjectNode copy = copyForMetadata(object);
+        if (!declaresStatus(object)) {
+            copy.remove("status");
         }
         if (copy.path("metadata") instanceof ObjectNode metadata) {
             metadata.remove(METADATA);
@@ -34,6 +38,28 @@ final class DeclaredFields {
                 metadata.remove("annotations");
             }
         }
+        return copy;
+    }
+
+    /**
+     * Returns a copy whose own fields, metadata and annotations may be changed. It shares the rest,
+     * because a tree can take thirty times the memory of its JSON.
+     */
+    static ObjectNode copyForMetadata(JsonNode object) {
+        ObjectNode copy = shallowCopy(object);
+        if (object.has("metadata")) {
+            ObjectNode metadata = shallowCopy(object.get("metadata"));
+            if (metadata.has("annotations")) {
+                metadata.set("annotations", shallowCopy(metadata.get("annotations")));
+            }
+            copy.set("metadata", metadata);
+        }
+        return copy;
+    }
+
+    private static ObjectNode shallowCopy(JsonNode object) {
+        ObjectNode copy = JsonNodeFactory.instance.objectNode();
+        object.forEachEntry(copy::set);
         return copy;
     }
 

@@ -1,13 +1,13 @@
 package io.trireme.deploy.history;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.trireme.api.kinds.LineDiff;
 import io.trireme.apiserver.YamlText;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -16,6 +16,9 @@ import java.util.stream.Stream;
 final class ObjectDiff {
     private static final int CHARS_MAX = 64 << 10;
     private static final int CONTEXT_LINES = 3;
+    private static final int LINES_MAX = 200_000;
+    private static final String TOO_LARGE =
+            "@@ this version has too many lines or levels to be compared @@\n";
 
     /** Tools keep copies of a whole Secret in annotations, as {@code kubectl apply} does. */
     private static final Pattern COPY = Pattern.compile("\\b(data|stringData)[\\\\\"']*\\s*:");
@@ -26,8 +29,17 @@ final class ObjectDiff {
     private ObjectDiff() {}
 
     static String of(JsonNode before, JsonNode after, boolean hideSecretValues) {
-        List<String> old = lines(hideSecretValues ? hidden(before, after, "before") : before);
-        List<String> now = lines(hideSecretValues ? hidden(after, before, "after") : after);
+        Optional<List<String>> old =
+                findLines(hideSecretValues ? hidden(before, after, "before") : before);
+        if (old.isEmpty()) {
+            return TOO_LARGE;
+        }
+        return findLines(hideSecretValues ? hidden(after, before, "after") : after)
+                .map(now -> of(old.get(), now))
+                .orElse(TOO_LARGE);
+    }
+
+    private static String of(List<String> old, List<String> now) {
         String diff = LineDiff.of(old, now);
         if (diff.isEmpty() && !old.equals(now)) {
             diff = ofLongTexts(old, now);
@@ -66,13 +78,16 @@ final class ObjectDiff {
         return count;
     }
 
-    private static List<String> lines(JsonNode object) {
+    /** Returns nothing if the text would take too much memory. */
+    private static Optional<List<String>> findLines(JsonNode object) {
         if (object.isMissingNode()) {
-            return List.of();
+            return Optional.of(List.of());
         }
-        JsonNode shown = object.deepCopy();
+        ObjectNode shown = DeclaredFields.copyForMetadata(object);
         shown.withObject("/metadata").remove("managedFields");
-        return new String(YamlText.write(shown), UTF_8).lines().toList();
+        return YamlText.findIndented(shown)
+                .map(text -> text.lines().limit(LINES_MAX + 1).toList())
+                .filter(lines -> lines.size() <= LINES_MAX);
     }
 
     /** Masks a Secret's values as {@code kubectl diff} does, so that a change still shows. */

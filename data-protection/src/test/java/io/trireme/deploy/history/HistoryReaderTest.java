@@ -4,9 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.trireme.api.codec.Json;
 import io.trireme.apiserver.User;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -211,5 +217,37 @@ final class HistoryReaderTest {
         return reader.list(Optional.empty(), query).items().stream()
                 .map(ChangeList.Item::name)
                 .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 490})
+    void objectWhoseTextIsHugeIsNotCompared(int levels) throws IOException {
+        String spec =
+                "{\"a\":".repeat(levels) + "[0" + ",0".repeat(770_000) + "]" + "}".repeat(levels);
+        history.put(FakeHistory.id(SECRET), Json.parse(spec.getBytes(UTF_8)));
+
+        assertEquals(
+                "@@ this version has too many lines or levels to be compared @@\n",
+                versions(0, 50).versions().getFirst().diff());
+    }
+
+    @Test
+    @Timeout(60)
+    void writerOfOneItemInALongListIsFoundInLinearTime() {
+        var before = JsonNodeFactory.instance.objectNode();
+        var fields =
+                before.withArray("/metadata/managedFields")
+                        .addObject()
+                        .put("manager", "one")
+                        .withObject("/fieldsV1/f:items");
+        int count = 100_000;
+        for (int i = 0; i < count; i++) {
+            before.withArray("/items").addObject().put("kind", "same").put("n", i);
+            fields.putObject("k:{\"kind\":\"same\",\"n\":" + i + "}");
+        }
+        var after = before.deepCopy();
+        after.withObject("/items/" + (count - 1)).put("changed", true);
+
+        assertEquals("one", FieldManagers.writer(before, after));
     }
 }
