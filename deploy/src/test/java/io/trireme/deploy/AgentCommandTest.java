@@ -28,6 +28,7 @@ final class AgentCommandTest {
                 "--cluster-domain=Cluster_Local | cluster domain \"Cluster_Local\" is invalid",
                 "--resolv-conf=/no/such/file | must be a readable file",
                 "--disable=scheduler | must be kubelet, network, network-policy, proxy, load-balancer, dns or peer-liveness",
+                "--pod-metadata-access=no | must be allow or deny",
                 "--port=70000 | must be 1 to 65535"
             })
     void wrongOptionIsNamedBeforeAnyConnection(String options, String message) {

@@ -197,6 +197,15 @@ final class AgentOptions {
                             + DEFAULT)
     private String savedState = "no-secrets";
 
+    /** The variable is for agent.env: unlike an unknown flag, it does not stop a rollback. */
+    @Option(
+            names = "--pod-metadata-access",
+            paramLabel = "MODE",
+            defaultValue = "${env:TRIREME_POD_METADATA_ACCESS:-allow}",
+            description =
+                    "whether pods reach the cloud's metadata service: allow, deny (default: TRIREME_POD_METADATA_ACCESS, or else allow)")
+    private String podMetadataAccess;
+
     @Mixin private KubeletPolicyOptions policy;
     @Mixin private CloudOptions cloud;
 
@@ -238,7 +247,20 @@ final class AgentOptions {
                         optionalPort("--proxy-health-port", proxyHealthPort),
                         optionalPort("--proxy-status-port", proxyStatusPort)),
                 disabled.stream().map(AgentOptions::part).collect(Collectors.toSet()),
-                savedStateMode());
+                savedStateMode(),
+                podMetadataAccess());
+    }
+
+    private boolean podMetadataAccess() {
+        return switch (podMetadataAccess) {
+            case "allow" -> true;
+            case "deny" -> false;
+            default ->
+                    throw invalid(
+                            "--pod-metadata-access or TRIREME_POD_METADATA_ACCESS",
+                            podMetadataAccess,
+                            "allow or deny");
+        };
     }
 
     private SavedStateMode savedStateMode() {

@@ -32,12 +32,14 @@ import io.trireme.node.kubelet.wiring.Kubelet;
 import io.trireme.node.lease.LeaseExtension;
 import io.trireme.node.lease.LeaseGuard;
 import io.trireme.node.lease.LeaseHolder;
+import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.Overcommit;
 import io.trireme.node.linux.SocketNamespace;
 import io.trireme.node.liveness.PeerLiveness;
 import io.trireme.node.loadbalancer.ServiceAnnouncer;
 import io.trireme.node.network.CniConfig;
+import io.trireme.node.network.MetadataGuard;
 import io.trireme.node.network.NetworkGate;
 import io.trireme.node.network.PodNetwork;
 import io.trireme.node.network.PodNetworkConfig;
@@ -193,6 +195,7 @@ public final class Agent implements AutoCloseable {
     private void startParts() throws IOException, InterruptedException {
         InetAddress clusterDns = clusterDns();
         kernel = add(new KernelMonitor(SocketNamespace.OF_THIS_PROCESS));
+        guardMetadata();
         if (config.runs(AgentConfig.Part.NETWORK)) {
             var network =
                     add(
@@ -242,6 +245,15 @@ public final class Agent implements AutoCloseable {
                 .addKeyValue("clusterDns", clusterDns.getHostAddress())
                 .addKeyValue("disabled", new TreeSet<>(config.disabled()))
                 .log("agent started");
+    }
+
+    private void guardMetadata() throws IOException, InterruptedException {
+        Path marker = config.dataDirectory().resolve("metadata-denied");
+        if (config.podMetadataAccess()) {
+            MetadataGuard.disable(marker, new Commands());
+        } else {
+            add(MetadataGuard.open(marker, new Commands())).watch(kernel);
+        }
     }
 
     private void startPeerLiveness() throws IOException {

@@ -26,6 +26,7 @@ import java.util.function.Function;
  * @param nodeAddresses the node's InternalIPs, the primary one first
  * @param localVolumesDirectory holds the volumes of the built-in local provisioner
  * @param localVolumesRetention how long the data of a deleted one is kept
+ * @param podMetadataAccess whether pods may reach the cloud's metadata service
  */
 public record AgentConfig(
         JoinConfig join,
@@ -39,9 +40,10 @@ public record AgentConfig(
         DnsSettings dns,
         ProxyPorts proxyPorts,
         Set<Part> disabled,
-        SavedStateMode savedState) {
+        SavedStateMode savedState,
+        boolean podMetadataAccess) {
 
-    /** The configuration of an agent that saves its state without Secrets. */
+    /** The configuration of an agent that saves its state without Secrets, and is on no cloud. */
     public AgentConfig(
             JoinConfig join,
             Path dataDirectory,
@@ -66,7 +68,8 @@ public record AgentConfig(
                 dns,
                 proxyPorts,
                 disabled,
-                SavedStateMode.NO_SECRETS);
+                SavedStateMode.NO_SECRETS,
+                true);
     }
 
     /** A part of the agent that can be switched off. */

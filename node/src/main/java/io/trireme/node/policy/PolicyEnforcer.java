@@ -9,6 +9,8 @@ import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.NftObject;
 import io.trireme.node.linux.Nftables;
+import io.trireme.node.linux.SyncedTable;
+import io.trireme.node.linux.Transaction;
 import io.trireme.node.network.NetworkGate;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.Wakeup;
@@ -133,7 +135,7 @@ public final class PolicyEnforcer implements NetworkGate, AutoCloseable {
     /** Deletes the rules of an earlier run, which would cut off all new pods. */
     public static void disable(Path marker) throws IOException, InterruptedException {
         if (Files.exists(marker)) {
-            new PolicyTable(new Nftables()).apply(Set.of());
+            new Nftables().apply(Transaction.deleteTable(PolicyPlan.TABLE));
             Files.delete(marker);
         }
     }
@@ -227,7 +229,8 @@ public final class PolicyEnforcer implements NetworkGate, AutoCloseable {
             wakeup.await(SYNC_POLL_INTERVAL);
         }
         while (true) {
-            var table = new PolicyTable(new Nftables(commands));
+            var table =
+                    new SyncedTable(new Nftables(commands), PolicyPlan.TABLE, PolicyPlan.BASE_SET);
             var fullSync = Deadline.in(FULL_SYNC_INTERVAL);
             var check = Deadline.in(checkInterval);
             while (!fullSync.passed()) {
@@ -241,7 +244,7 @@ public final class PolicyEnforcer implements NetworkGate, AutoCloseable {
         }
     }
 
-    private void sync(PolicyTable table) throws InterruptedException {
+    private void sync(SyncedTable table) throws InterruptedException {
         List<Sandbox> reported = List.copyOf(sandboxes.values());
         Set<NftObject> plan =
                 PolicyPlan.of(
