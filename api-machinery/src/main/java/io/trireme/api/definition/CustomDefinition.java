@@ -62,6 +62,7 @@ public final class CustomDefinition {
                     "apiVersion",
                     "metadata:name",
                     "metadata:uid",
+                    "metadata:generation",
                     "metadata:deletionTimestamp",
                     "metadata:finalizers",
                     "metadata:annotations:api-approved.kubernetes.io",
@@ -79,6 +80,8 @@ public final class CustomDefinition {
                     "spec:versions:selectableFields",
                     "status");
 
+    private final String uid;
+    private final long generation;
     private final JsonNode spec;
     private final JsonNode names;
     private final boolean established;
@@ -92,6 +95,8 @@ public final class CustomDefinition {
      * @param whole the same with its schemas
      */
     private CustomDefinition(ObjectNode crd, Supplier<JsonNode> whole) {
+        uid = Fields.text(crd, "metadata", "uid");
+        generation = Fields.number(crd, "metadata", "generation");
         spec = crd.path("spec");
         names = Fields.at(crd, "status", "acceptedNames");
         established = StatusConditions.isTrue(crd, ESTABLISHED);
@@ -152,6 +157,11 @@ public final class CustomDefinition {
     /** Whether it is being deleted, and its objects with it. */
     public boolean terminating() {
         return terminating;
+    }
+
+    /** Whether both show a stored object alike: their specs and accepted names are the same. */
+    public boolean servesAs(CustomDefinition other) {
+        return uid.equals(other.uid) && generation == other.generation && names.equals(other.names);
     }
 
     /** Under which resource its objects lie in the store. */

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+
+import io.trireme.api.GroupResource;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.store.memory.InMemoryStore;
 
@@ -12,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 
 /** Custom resources from their definition to their end, through the handler. */
 final class CustomResourcesTest {
@@ -20,6 +24,11 @@ final class CustomResourcesTest {
     private static final String WIDGETS = "/apis/shop.example.com/v1/namespaces/default/widgets";
     private static final String SPEC_SCHEMA =
             "/spec/versions/0/schema/openAPIV3Schema/properties/spec";
+    private static final String ADD_FIELD =
+            """
+            [{"op": "add", "path": "%s/properties/keep", "value": {"type": "boolean"}}]
+            """
+                    .formatted(SPEC_SCHEMA);
     private static final String DEFINITION =
             """
             {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
@@ -289,6 +298,76 @@ final class CustomResourcesTest {
                     422,
                     registry.patch("merge", WIDGETS + "/a", patch.formatted("kube-system"))
                             .status());
+        }
+    }
+
+    @Test
+    void watchEndsWhenTheSchemaChangesAndResumesWithTheNewField() throws Exception {
+        try (var registry = TestRegistry.open()) {
+            define(registry);
+            String version = create(registry, "a", "red").text("/metadata/resourceVersion");
+            String resume = WIDGETS + "?watch=1&resourceVersion=" + version;
+            try (var watch = registry.watch(resume)) {
+                change(registry, ADD_FIELD);
+
+                watch.join(Duration.ofSeconds(30));
+                assertTrue(watch.ended());
+            }
+            registry.patch("merge", WIDGETS + "/a", "{\"spec\": {\"keep\": true}}");
+            try (var watch = registry.watch(resume)) {
+                assertTrue(watch.await(1).getFirst().at("/object/spec/keep").asBoolean(false));
+            }
+        }
+    }
+
+    @Test
+    void laggingWatchNeverShowsALaterObjectByTheOldSchema() throws Exception {
+        try (var registry = TestRegistry.open()) {
+            define(registry);
+            create(registry, "a", "red");
+            registry.catchUp();
+            var release = new CountDownLatch(1);
+            try (var watch = registry.watch(WIDGETS + "?watch=1");
+                    var other = TestRegistry.over(registry.store());
+                    var _ =
+                            registry.objects()
+                                    .onChange(
+                                            new GroupResource("", "configmaps"),
+                                            () -> Uninterruptibles.awaitUninterruptibly(release))) {
+                try {
+                    watch.await(1);
+                    // The held feed gets the definition and the object in one batch.
+                    other.call(
+                            "POST",
+                            "/api/v1/namespaces/default/configmaps",
+                            "{\"metadata\": {\"name\": \"c\"}}");
+                    change(other, ADD_FIELD);
+                    var patched =
+                            other.patch("merge", WIDGETS + "/a", "{\"spec\": {\"keep\": true}}");
+                    assertTrue(patched.json().at("/spec/keep").asBoolean(false));
+                } finally {
+                    release.countDown();
+                }
+
+                watch.join(Duration.ofSeconds(30));
+                assertTrue(watch.ended());
+                assertEquals(1, watch.await(1).size());
+            }
+        }
+    }
+
+    @Test
+    void watchSurvivesAChangeOfTheDefinitionsLabels() throws Exception {
+        try (var registry = TestRegistry.open()) {
+            define(registry);
+            try (var watch = registry.watch(WIDGETS + "?watch=1")) {
+                change(
+                        registry,
+                        "[{\"op\": \"add\", \"path\": \"/metadata/labels\", \"value\": {\"a\": \"b\"}}]");
+                create(registry, "a", "red");
+
+                assertEquals("ADDED", watch.await(1).getFirst().path("type").asString());
+            }
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.trireme.apiserver.registry.cache;
 
+import io.trireme.api.definition.CustomDefinition;
 import io.trireme.store.Bytes;
 import io.trireme.store.KeyRange;
 import io.trireme.store.Revision;
@@ -33,6 +34,7 @@ import java.util.stream.Stream;
 public final class CacheFeed implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CacheFeed.class);
     private static final KeyRange OBJECTS = KeyRange.prefix(Bytes.utf8(StorageKeys.ROOT));
+    private static final String DEFINITIONS = StorageKeys.prefix(CustomDefinition.RESOURCE);
     private static final Duration POLL_LIMIT = Duration.ofSeconds(5);
     private static final Duration LOADING_POLL_LIMIT = Duration.ofMillis(10);
 
@@ -312,10 +314,20 @@ public final class CacheFeed implements AutoCloseable {
         dispatch(ofFixedCache.get(false));
     }
 
+    /**
+     * Applies events in batches for each cache. Changes of CustomResourceDefinitions keep their
+     * order relative to all others, because they decide how later objects are served.
+     */
     private void dispatch(List<WatchEvent> events) {
         var byCache = new HashMap<WatchCache, List<WatchCache.Change>>();
+        boolean definitions = false;
         for (var event : events) {
             var split = StorageKeys.split(event.key());
+            if (split.isPresent() && split.get().prefix().equals(DEFINITIONS) != definitions) {
+                definitions = !definitions;
+                byCache.forEach(this::apply);
+                byCache.clear();
+            }
             var cache = split.isEmpty() ? null : cache(split.get().prefix());
             if (cache != null) {
                 byCache.computeIfAbsent(cache, _ -> new ArrayList<>())

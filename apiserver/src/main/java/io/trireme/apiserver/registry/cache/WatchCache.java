@@ -390,6 +390,11 @@ public final class WatchCache {
         listeners.forEach(Runnable::run);
     }
 
+    /** Wakes all watchers without an event. */
+    public void wakeWatchers() {
+        change(() -> waiters.wakeAll(events.end()));
+    }
+
     /** The resource is gone, or is kept in another cache now: watchers end after what is here. */
     public void close() {
         change(

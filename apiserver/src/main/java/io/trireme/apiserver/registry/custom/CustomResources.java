@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
@@ -48,12 +49,17 @@ public final class CustomResources {
      */
     private Map<String, Revision> unserved = Map.of();
 
-    /** A definition with all that was made of it. */
+    /**
+     * A definition with all that was made of it.
+     *
+     * @param superseded shared by the revisions of a definition that serve objects alike
+     */
     private record Served(
             Revision revision,
             CustomDefinition definition,
             WatchCache cache,
-            List<Resource> resources) {}
+            List<Resource> resources,
+            AtomicBoolean superseded) {}
 
     private CustomResources(
             WatchCache definitions,
@@ -106,14 +112,13 @@ public final class CustomResources {
             }
         }
         unserved = stillUnserved;
-        var gone = new HashMap<>(present);
-        next.forEach((name, one) -> gone.computeIfPresent(name, (_, old) -> unless(old, one)));
+        var previous = present;
         present = next;
         var resources = new ArrayList<Resource>();
         next.values().forEach(one -> resources.addAll(one.resources()));
         served.setCustom(resources);
         feed.follow(next.values().stream().map(Served::cache).toList());
-        gone.values().forEach(one -> one.cache().close());
+        previous.forEach((name, old) -> retire(old, next.get(name)));
         someTerminate = next.values().stream().anyMatch(one -> one.definition().terminating());
         onProgress.run();
     }
@@ -145,9 +150,19 @@ public final class CustomResources {
         }
     }
 
-    /** Null if the cache goes on. */
-    private static Served unless(Served old, Served successor) {
-        return old.cache() == successor.cache() ? null : old;
+    /**
+     * Ends the watches of a definition that has changed or is gone.
+     *
+     * @param successor null if it is gone
+     */
+    private static void retire(Served old, Served successor) {
+        if (successor != null && !successor.definition().servesAs(old.definition())) {
+            old.superseded().set(true);
+            old.cache().wakeWatchers();
+        }
+        if (successor == null || successor.cache() != old.cache()) {
+            old.cache().close();
+        }
     }
 
     private Served serve(CachedObject object, CustomDefinition definition, Served before) {
@@ -158,6 +173,10 @@ public final class CustomResources {
                                 webhook -> new WebhookConversion(webhook, webhooks, uids))
                         .orElse(VersionConverter.RENAMING);
         var cache = cache(definition, before);
+        var superseded =
+                before != null && before.definition().servesAs(definition)
+                        ? before.superseded()
+                        : new AtomicBoolean();
         var resources =
                 definition.versions().stream()
                         .map(
@@ -166,26 +185,24 @@ public final class CustomResources {
                                                 version.definition(),
                                                 version.rules(),
                                                 definition.groupResource(),
-                                                new CustomView(version, definition, converter),
+                                                new CustomView(
+                                                        version,
+                                                        definition,
+                                                        converter,
+                                                        superseded::get),
                                                 Effects.NONE,
                                                 cache))
                         .toList();
-        return new Served(object.revision(), definition, cache, resources);
+        return new Served(object.revision(), definition, cache, resources, superseded);
     }
 
-    /**
-     * A cache goes on as long as it holds the right objects, knows what selectors ask for, and its
-     * watchers get objects converted as declared.
-     */
+    /** A cache goes on as long as it holds the right objects and knows what selectors ask for. */
     private WatchCache cache(CustomDefinition definition, Served before) {
         var index = FieldIndex.of(definition.versions());
         boolean goesOn =
                 before != null
                         && before.definition().groupResource().equals(definition.groupResource())
-                        && index.sameAs(FieldIndex.of(before.definition().versions()))
-                        && before.definition()
-                                .conversionWebhook()
-                                .equals(definition.conversionWebhook());
+                        && index.sameAs(FieldIndex.of(before.definition().versions()));
         if (goesOn) {
             return before.cache();
         }

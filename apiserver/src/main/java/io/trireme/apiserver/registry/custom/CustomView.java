@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -42,6 +43,7 @@ final class CustomView implements ObjectView, ObjectVersions {
     private final CustomDefinition definition;
     private final VersionConverter converter;
     private final boolean remote;
+    private final BooleanSupplier superseded;
 
     /** Those of the served version, with their paths, but for metadata. */
     private final SortedMap<String, List<String>> selectable;
@@ -49,7 +51,12 @@ final class CustomView implements ObjectView, ObjectVersions {
     /** Selectable fields that an object may lack as it is stored and have as it is served. */
     private final Supplier<Set<String>> defaulted;
 
-    CustomView(CustomVersion version, CustomDefinition definition, VersionConverter converter) {
+    CustomView(
+            CustomVersion version,
+            CustomDefinition definition,
+            VersionConverter converter,
+            BooleanSupplier superseded) {
+        this.superseded = superseded;
         this.servedVersion = version.definition().kind().groupVersion().toString();
         this.definition = definition;
         this.converter = converter;
@@ -150,6 +157,11 @@ final class CustomView implements ObjectView, ObjectVersions {
     @Override
     public boolean remote() {
         return remote;
+    }
+
+    @Override
+    public boolean superseded() {
+        return superseded.getAsBoolean();
     }
 
     /** A webhook may have moved a field, and a default may be younger than an object. */

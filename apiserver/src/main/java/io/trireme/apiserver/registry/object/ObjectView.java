@@ -57,6 +57,14 @@ public interface ObjectView {
         return false;
     }
 
+    /**
+     * Whether the resource's definition has changed. This view could drop fields of objects that
+     * were written afterwards, so a watch must end before it shows one.
+     */
+    default boolean superseded() {
+        return false;
+    }
+
     /** The selectable field of the stored form that a field of the served form means. */
     String storedField(String servedField);
 

@@ -223,9 +223,11 @@ public final class Watching {
             var reader = Thread.currentThread();
             sink.onClose(reader::interrupt);
             try (var _ = start.cursor()) {
-                sendInitial();
-                loadEncoder();
-                follow();
+                if (!resource.view().superseded()) {
+                    sendInitial();
+                    loadEncoder();
+                    follow();
+                }
             } catch (ApiStatusException e) {
                 // An object that cannot be shown (a conversion failed, its body is compacted): the
                 // client relists.
@@ -295,6 +297,10 @@ public final class Watching {
                     wait = Duration.ZERO;
                 }
                 var events = start.cursor().next(wait);
+                if (resource.view().superseded()) {
+                    // The client resumes from what it has, and gets the new definition's view.
+                    return;
+                }
                 if (events.isEmpty()) {
                     // Too slow, or the cache began anew: the client resumes from what it has.
                     terminated.inc();
@@ -311,7 +317,10 @@ public final class Watching {
 
         /** Runs on an event loop, while the watch's thread sleeps. */
         private Optional<byte[]> poll(Runnable onMore) {
-            return start.cursor().poll(lines::areLight, onMore).map(this::encode);
+            return start.cursor()
+                    .poll(lines::areLight, onMore)
+                    .filter(_ -> !resource.view().superseded())
+                    .map(this::encode);
         }
 
         private byte[] encode(List<CacheEvent> events) {
