@@ -8,6 +8,8 @@ import io.trireme.store.memory.InMemoryStore;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -154,5 +156,46 @@ final class DefinitionCleanupTest {
         await(() -> registry.get(definition("second")).status() == 404);
         await(() -> registry.get(objects("first") + "/b").status() == 404);
         assertEquals(200, registry.get(objects("first") + "/a").status());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"v1", "v9"})
+    void namesakeOfABuiltInResourceNeitherWritesNorDeletesItsObjects(String version)
+            throws Exception {
+        String policies = "/apis/networking.k8s.io/%s/namespaces/default/networkpolicies";
+        String policy =
+                """
+                {"apiVersion": "networking.k8s.io/%s", "kind": "NetworkPolicy",
+                 "metadata": {"name": "%s"}, "spec": {"podSelector": {}}}
+                """;
+        assertEquals(
+                201,
+                registry.call("POST", policies.formatted("v1"), policy.formatted("v1", "deny"))
+                        .status());
+        var defined =
+                registry.call(
+                        "POST",
+                        DEFINITIONS,
+                        """
+                {"metadata": {"name": "networkpolicies.networking.k8s.io",
+                              "annotations": {"api-approved.kubernetes.io": "unapproved"}},
+                 "spec": {"group": "networking.k8s.io", "scope": "Namespaced",
+                  "names": {"plural": "networkpolicies", "kind": "NetworkPolicy"},
+                  "versions": [{"name": "%s", "served": true, "storage": true,
+                                "schema": {"openAPIV3Schema": {"type": "object"}}}]}}
+                """
+                                .formatted(version));
+        assertEquals(201, defined.status(), defined.body());
+        String namesake = DEFINITIONS + "/networkpolicies.networking.k8s.io";
+        await(() -> registry.get(namesake).body().contains("InitialNamesAccepted"));
+        assertEquals(
+                404,
+                registry.call("POST", policies.formatted("v9"), policy.formatted("v9", "forged"))
+                        .status());
+
+        assertEquals(200, registry.call("DELETE", namesake, "").status());
+
+        await(() -> registry.get(namesake).status() == 404);
+        assertEquals(200, registry.get(policies.formatted("v1") + "/deny").status());
     }
 }

@@ -44,9 +44,7 @@ public final class CustomResources {
     /** By the definition's name; the feed's thread only. */
     private Map<String, Served> present = new TreeMap<>();
 
-    /**
-     * The revisions of definitions that are not established or unreadable; the feed's thread only.
-     */
+    /** The revisions of definitions that are not served; the feed's thread only. */
     private Map<String, Revision> unserved = Map.of();
 
     /**
@@ -138,7 +136,8 @@ public final class CustomResources {
         }
         try {
             var definition = CustomDefinition.read(loaded.get().json().bytes());
-            return definition.established()
+            // The objects of a namesake would have the keys of the built-in ones.
+            return definition.established() && !served.isBuiltIn(definition.groupResource())
                     ? Optional.of(serve(object, definition, before))
                     : Optional.empty();
         } catch (RuntimeException e) {

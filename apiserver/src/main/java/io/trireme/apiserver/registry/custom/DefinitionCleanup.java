@@ -81,10 +81,12 @@ public final class DefinitionCleanup implements Chore {
                 && ObjectMeta.finalizers(crd).contains(CustomDefinition.CLEANUP_FINALIZER);
     }
 
-    /** Empty for one that was never established, so that there never was an object. */
+    /**
+     * Empty for one that has no objects: it was never established, or names a built-in resource.
+     */
     private Optional<Resource> resource(ObjectNode crd) {
         var definition = CustomDefinition.of(crd);
-        if (!definition.established()) {
+        if (!definition.established() || served.isBuiltIn(definition.groupResource())) {
             return Optional.empty();
         }
         return definition.versions().stream()

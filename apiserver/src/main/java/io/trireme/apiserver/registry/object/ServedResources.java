@@ -47,7 +47,7 @@ public final class ServedResources implements ResourceCatalog {
         setCustom(List.of());
     }
 
-    /** Takes the place of all custom resources of before. A built-in one of the same path wins. */
+    /** Takes the place of all custom resources of before. */
     public void setCustom(Collection<Resource> custom) {
         // In order, so that all servers tell the same of the same definitions.
         var byPath = new LinkedHashMap<Path, Resource>();
@@ -106,6 +106,11 @@ public final class ServedResources implements ResourceCatalog {
                         one ->
                                 one.kind().groupVersion().equals(version)
                                         && one.plural().equals(plural));
+    }
+
+    /** Whether a built-in resource has this name, in any version. */
+    public boolean isBuiltIn(GroupResource resource) {
+        return builtInDefinitions.stream().anyMatch(one -> one.groupResource().equals(resource));
     }
 
     /** Whether some version of the group is built in. */
