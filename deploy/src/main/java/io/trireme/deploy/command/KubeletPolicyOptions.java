@@ -164,7 +164,7 @@ final class KubeletPolicyOptions {
             Optional<Watchdog> named =
                     Optional.of(fenceWatchdog)
                             .filter(text -> !text.isEmpty())
-                            .map(text -> Watchdog.inspect(Values.path(text), Watchdog.SYSFS));
+                            .map(text -> Watchdog.inspect(Values.path(text), Path.of("/")));
             return new KubeletPolicy(
                     path(manifestPath, dataDirectory.resolve("manifests"))
                             .map(Path::toAbsolutePath),
@@ -187,7 +187,7 @@ final class KubeletPolicyOptions {
                                     shutdownCriticalPeriod)),
                     new Sysctls(unsafeSysctls),
                     named,
-                    named.isPresent() ? named::get : new MachineWatchdogs(),
+                    new MachineWatchdogs(named),
                     imageFiles());
         } catch (IllegalArgumentException e) {
             throw new ConfigException(e.getMessage(), e);

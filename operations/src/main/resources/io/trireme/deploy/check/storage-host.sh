@@ -1,6 +1,6 @@
 #!/bin/sh
 # Finds what a host lacks for a storage engine. It runs in the host's mount namespace, and changes nothing.
-#   storage-host.sh rook|longhorn POD_UID
+#   storage-host.sh rook|longhorn POD_UID [ROOT]
 # Prints one line for each check: CHECK|RESULT|OBSERVED|REMEDY
 
 # check NAME RESULT OBSERVED REMEDY COMMAND...
@@ -21,11 +21,40 @@ programs() {
 }
 
 has_module() { [ -d "/sys/module/$1" ] || modprobe --dry-run "$1"; }
-has_watchdog() { { [ -c /dev/watchdog ] && watchdog_is_free; } || has_module softdog; }
-watchdog_is_free() { ! systemctl show --value --property=RuntimeWatchdogUSec | grep '^[1-9]'; }
 runs() { grep -qsx "$1" /proc/[0-9]*/comm; }
 has_iscsid() { runs iscsid || systemctl is-active iscsid.socket; }
 lacks_multipathd() { ! runs multipathd; }
+
+# The agent's rules for a watchdog: softdog, loaded already or on demand, at a device that systemd does not want.
+watchdogs=$3/sys/class/watchdog
+chosen=$(grep -so '/dev/watchdog[0-9]*' "$3/run/trireme-fence/.watchdog")
+softdog=
+for directory in "$watchdogs"/watchdog*; do
+  if grep -qsx 'Software Watchdog' "$directory/identity" ||
+    { [ ! -e "$directory/identity" ] && [ "$chosen" = "/dev/${directory##*/}" ]; }; then
+    softdog=${directory##*/}
+  fi
+done
+
+has_softdog() {
+  if [ -z "$softdog" ]; then
+    modprobe --dry-run --first-time softdog
+  else
+    ! grep -sx 1 "$watchdogs/$softdog/nowayout" && ! grep -sx '[0-4]' "$watchdogs/$softdog/timeout" &&
+      { [ "$chosen" = "/dev/$softdog" ] || ! grep -sx active "$watchdogs/$softdog/state"; }
+  fi
+}
+
+systemd_leaves_softdog() {
+  if [ ! -d "$1/run/systemd/system" ] || [ "$(systemctl show --value --property=RuntimeWatchdogUSec)" = 0 ]; then
+    return 0
+  fi
+  free=0
+  while [ -e "$watchdogs/watchdog$free" ]; do free=$((free + 1)); done
+  wanted=$(systemctl show --value --property=WatchdogDevice) && wanted=$(readlink -m "$1${wanted:-/dev/watchdog}") || return
+  [ "${wanted##*/}" != watchdog ] || wanted=watchdog0
+  [ "${wanted##*/}" != "${softdog:-watchdog$free}" ]
+}
 
 # The agent creates the link if nothing, or only an empty directory, has that name.
 kubelet_directory_is_ours() {
@@ -48,8 +77,14 @@ longhorn_mount_has() {
 
 check kubelet-directory failed "/var/lib/kubelet belongs to another kubelet, so no CSI driver can register" \
   "move that directory away" kubelet_directory_is_ours "$2"
-check watchdog warning "there is neither a free watchdog device nor the module softdog, so fenced pods cannot move" \
-  "install the kernel's extra modules, or give the machine a watchdog" has_watchdog
+consequence="so fenced pods cannot move unless the agent has --fence-watchdog"
+if systemd_leaves_softdog "$3" 2>/dev/null; then
+  check watchdog warning "the module softdog is missing, in use or cannot be stopped, $consequence" \
+    "install the kernel's extra modules, and leave softdog to the agent" has_softdog
+else
+  check watchdog warning "systemd would feed softdog, $consequence" \
+    "set RuntimeWatchdogSec=0 in systemd's system.conf, or give systemd another device" false
+fi
 
 case $1 in
 rook)

@@ -20,26 +20,37 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Runs the host's script with a PATH that has only awk, grep and the test's own programs. */
+/** Runs the host's script with a PATH that has only a few tools and the test's own programs. */
 final class StorageHostCheckTest {
     @TempDir private Path bin;
+    @TempDir private Path root;
 
     @BeforeEach
     void linkTools() throws IOException {
-        for (String tool : List.of("awk", "grep")) {
+        for (String tool : List.of("awk", "grep", "readlink")) {
             Files.createSymbolicLink(bin.resolve(tool), Path.of("/usr/bin", tool));
         }
     }
 
     private void install(String program, String output) throws IOException {
-        Path file = Files.writeString(bin.resolve(program), "#!/bin/sh\necho '" + output + "'\n");
+        installScript(program, "echo '" + output + "'");
+    }
+
+    private void installScript(String program, String script) throws IOException {
+        Path file = Files.writeString(bin.resolve(program), "#!/bin/sh\n" + script + "\n");
         assertTrue(file.toFile().setExecutable(true));
     }
 
     private Finding find(StorageEngine engine, String check) throws IOException {
         var shell =
                 new ProcessBuilder(
-                        "/bin/sh", "-c", StorageHostCheck.script(), "test", engine.name(), "uid");
+                        "/bin/sh",
+                        "-c",
+                        StorageHostCheck.script(),
+                        "test",
+                        engine.name(),
+                        "uid",
+                        root.toString());
         shell.environment().put("PATH", bin.toString());
         try (var output = shell.start().getInputStream()) {
             return StorageHostCheck.parse("a", new String(output.readAllBytes(), UTF_8)).stream()
@@ -74,7 +85,6 @@ final class StorageHostCheckTest {
 
     @ParameterizedTest
     @CsvSource({
-        "modprobe, softdog, watchdog, passed",
         "findmnt, xfs, file-system, passed",
         "findmnt, zfs, file-system, warning",
         "findmnt, shared, propagation, passed",
@@ -84,6 +94,46 @@ final class StorageHostCheckTest {
             throws IOException {
         install(program, output);
         assertEquals(expected, find(StorageEngine.longhorn, check).result());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, '', '', 0, '', ''",
+        "true, '', '', 30s, '', systemd would feed",
+        "true, '', '', infinity, /dev/watchdog0, systemd would feed",
+        "true, iTCO_wdt, active, 30s, /dev/watchdog, ''",
+        "true, iTCO_wdt, inactive, 30s, /dev/watchdog1, systemd would feed",
+        "false, iTCO_wdt, inactive, 0, '', the module softdog",
+        "false, Software Watchdog, inactive, 0, '', ''",
+        "false, Software Watchdog, active, 0, '', the module softdog",
+        "false, Software Watchdog, inactive, 30s, '', systemd would feed"
+    })
+    void watchdogIsASoftdogThatSystemdDoesNotWant(
+            boolean loadable,
+            String identity,
+            String state,
+            String systemdTimeout,
+            String systemdDevice,
+            String warning)
+            throws IOException {
+        if (loadable) {
+            install("modprobe", "");
+        }
+        if (!identity.isEmpty()) {
+            Path device = Files.createDirectories(root.resolve("sys/class/watchdog/watchdog0"));
+            Files.writeString(device.resolve("identity"), identity + "\n");
+            Files.writeString(device.resolve("state"), state + "\n");
+        }
+        Files.createDirectories(root.resolve("run/systemd/system"));
+        installScript(
+                "systemctl",
+                "case $3 in *USec) echo %s ;; *) echo %s ;; esac"
+                        .formatted(systemdTimeout, systemdDevice));
+
+        Finding finding = find(StorageEngine.rook, "watchdog");
+
+        assertEquals(warning.isEmpty() ? Result.passed : Result.warning, finding.result());
+        assertTrue(finding.observed().startsWith(warning), finding.observed());
     }
 
     @Test

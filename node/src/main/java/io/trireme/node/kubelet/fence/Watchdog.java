@@ -13,28 +13,44 @@ import java.util.Optional;
  * @param timeout the time from the last write to the reset
  */
 public record Watchdog(Path device, Duration timeout) {
-    public static final Path SYSFS = Path.of("/sys/class/watchdog");
+    static final String SYSFS = "sys/class/watchdog";
 
     /** WDIOF_MAGICCLOSE. Without it, the enforcer's death would stop the timer. */
     private static final int MAGIC_CLOSE = 0x100;
 
+    /** WDIOF_ALARMONLY. */
+    private static final int ALARM_ONLY = 0x400;
+
     /**
      * Reads a device's properties without opening it, since opening starts its timer.
      *
+     * @param root of the machine's file system
      * @throws IllegalArgumentException if the fence cannot use the device
      */
-    public static Watchdog inspect(Path device, Path sysfs) {
+    public static Watchdog inspect(Path device, Path root) {
+        Path sysfs = root.resolve(SYSFS);
         try {
             Path real = device.toRealPath();
-            String name = real.getFileName().toString();
-            Path properties = sysfs.resolve(name.equals("watchdog") ? "watchdog0" : name);
+            Path properties = sysfs.resolve(sysfsName(real));
+            String identity = Files.readString(properties.resolve("identity")).strip();
+            // Debian 12's kernel does not show the options.
+            int options =
+                    Files.exists(properties.resolve("options"))
+                            ? read(properties, "options")
+                            : MAGIC_CLOSE;
+            if (identity.equals("iamt_wdt") || (options & ALARM_ONLY) != 0) {
+                throw unusable(device, "it only raises an alarm, and never resets the machine");
+            }
+            if (identity.equals("iTCO_wdt")
+                    && Files.readString(root.resolve("proc/cpuinfo")).contains(" hypervisor")) {
+                throw unusable(device, "QEMU may suppress the reset of a virtual TCO watchdog");
+            }
             if (read(properties, "nowayout") != 0) {
                 throw unusable(
                         device,
                         "it cannot be stopped (nowayout), so it would reset the machine after the last fenced pod");
             }
-            if (Files.exists(properties.resolve("options"))
-                    && (read(properties, "options") & MAGIC_CLOSE) == 0) {
+            if ((options & MAGIC_CLOSE) == 0) {
                 throw unusable(device, "it stops when its process dies (no magic close)");
             }
             int seconds = read(properties, "timeout");
@@ -47,6 +63,12 @@ public record Watchdog(Path device, Duration timeout) {
         } catch (IOException | NumberFormatException e) {
             throw unusable(device, "cannot read its properties in " + sysfs + ": " + e);
         }
+    }
+
+    /** {@code /dev/watchdog} is a second device file of the first watchdog. */
+    static String sysfsName(Path realDevice) {
+        String name = realDevice.getFileName().toString();
+        return name.equals("watchdog") ? "watchdog0" : name;
     }
 
     /** The form in the fence's files: "SECONDS DEVICE". */

@@ -19,11 +19,46 @@ final class WatchdogTest {
     @TempDir private Path root;
 
     private Watchdog inspect(String nowayout, String options, String timeout) throws IOException {
-        Path properties = Files.createDirectories(root.resolve("sys/watchdog0"));
+        return inspect("iTCO_wdt", "fpu sse", nowayout, options, timeout);
+    }
+
+    private Watchdog inspect(
+            String identity, String cpuFlags, String nowayout, String options, String timeout)
+            throws IOException {
+        Path properties = Files.createDirectories(root.resolve("sys/class/watchdog/watchdog0"));
+        Files.writeString(properties.resolve("identity"), identity + "\n");
         Files.writeString(properties.resolve("nowayout"), nowayout + "\n");
-        Files.writeString(properties.resolve("options"), options + "\n");
+        if (!options.isEmpty()) {
+            Files.writeString(properties.resolve("options"), options + "\n");
+        }
         Files.writeString(properties.resolve("timeout"), timeout + "\n");
-        return Watchdog.inspect(Files.createFile(root.resolve("watchdog")), root.resolve("sys"));
+        Files.writeString(
+                Files.createDirectory(root.resolve("proc")).resolve("cpuinfo"),
+                "flags\t\t: " + cpuFlags + "\n");
+        return Watchdog.inspect(Files.createFile(root.resolve("watchdog")), root);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "iamt_wdt, fpu, '', only raises an alarm",
+        "other, fpu, 0x8580, only raises an alarm",
+        "iTCO_wdt, fpu hypervisor sse, 0x8180, may suppress the reset"
+    })
+    void deviceThatMayNeverResetIsRejected(
+            String identity, String cpuFlags, String options, String reason) {
+        var e =
+                assertThrows(
+                        IllegalArgumentException.class,
+                        () -> inspect(identity, cpuFlags, "0", options, "30"));
+
+        assertTrue(e.getMessage().contains(reason), e.getMessage());
+    }
+
+    @Test
+    void virtualMachineMayUseTheWatchdogThatItWasGiven() throws IOException {
+        assertEquals(
+                Duration.ofSeconds(30),
+                inspect("i6300ESB timer", "fpu hypervisor", "0", "", "30").timeout());
     }
 
     @Test
