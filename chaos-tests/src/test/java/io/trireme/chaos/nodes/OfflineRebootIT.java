@@ -135,8 +135,8 @@ final class OfflineRebootIT {
         }
         // The Service's second endpoint, which it must drop when the pod does not start again.
         createPod("fenced", "node-1", SERVE, "trireme.io/failover: fenced");
-        createStatefulSet("member", "emptyDir: {}");
-        createStatefulSet("db", "persistentVolumeClaim: {claimName: data}");
+        createStatefulSet("member", "emptyDir: {}", false);
+        createStatefulSet("db", "persistentVolumeClaim: {claimName: data}", true);
         namespace.run("once", "node-1", "echo started >>/out/once; sleep 86400");
         RESUMED.forEach(namespace::awaitReady);
         WAITING.forEach(namespace::awaitReady);
@@ -180,7 +180,7 @@ final class OfflineRebootIT {
                                 spec(node, script, source, "emptyDir: {}")));
     }
 
-    private void createStatefulSet(String name, String volume) {
+    private void createStatefulSet(String name, String volume, boolean startsOffline) {
         namespace.create(
                 """
                 apiVersion: apps/v1
@@ -189,7 +189,7 @@ final class OfflineRebootIT {
                 spec:
                   selector: {matchLabels: {app: %1$s}}
                   template:
-                    metadata: {labels: {app: %1$s}}
+                    metadata: {labels: {app: %1$s}, annotations: {trireme.io/offline-start: '%3$s'}}
                     spec: %2$s
                 """
                         .formatted(
@@ -198,7 +198,8 @@ final class OfflineRebootIT {
                                         "node-1",
                                         "echo row >>/data/rows; cp /data/rows /out/$HOSTNAME.rows; sleep 86400",
                                         "configMapRef: {name: page}",
-                                        volume)));
+                                        volume),
+                                startsOffline));
     }
 
     /** Each start adds a line to a file in the node's /tmp. */

@@ -28,6 +28,9 @@ final class ResumablePods {
     private static final Set<String> NODE_KEYS =
             Set.of("kubernetes.io/hostname", NodeSelectors.NAME_FIELD);
 
+    /** With the value "true", it lets a StatefulSet's pod start without a control plane. */
+    private static final String OFFLINE_START = "trireme.io/offline-start";
+
     private ResumablePods() {}
 
     /** Whether the pod runs, is meant to run forever, and needs no permission to start again. */
@@ -41,7 +44,15 @@ final class ResumablePods {
                         .filter(condition -> "True".equals(condition.getStatus()))
                         .isEmpty()
                 && !PodOrigin.isMirror(pod)
-                && !FencedPods.isRequested(pod);
+                && !FencedPods.isRequested(pod)
+                && (!belongsToStatefulSet(pod)
+                        || "true".equals(pod.getMetadata().getAnnotations().get(OFFLINE_START)));
+    }
+
+    /** An operator may have deleted such a pod, and its replacement has the same identity. */
+    private static boolean belongsToStatefulSet(Pod pod) {
+        return pod.getMetadata().getOwnerReferences().stream()
+                .anyMatch(owner -> "StatefulSet".equals(owner.getKind()));
     }
 
     static List<String> claimNames(Pod pod) {
@@ -57,8 +68,8 @@ final class ResumablePods {
     }
 
     /**
-     * The reason why a candidate has to wait for a server: an operator may have given its identity,
-     * its volumes or its devices to a pod on another node.
+     * The reason why a candidate has to wait for a server: an operator may have given its volumes
+     * or its devices to a pod on another node.
      *
      * @param volumes those of the pod's claims
      */
@@ -72,12 +83,7 @@ final class ResumablePods {
         if (!pod.getSpec().getResourceClaims().isEmpty()) {
             return Optional.of("it has a ResourceClaim");
         }
-        boolean hasIdentity =
-                pod.getMetadata().getOwnerReferences().stream()
-                        .anyMatch(owner -> "StatefulSet".equals(owner.getKind()));
-        return hasIdentity && volumes.stream().noneMatch(ResumablePods::isTiedToOneNode)
-                ? Optional.of("it belongs to a StatefulSet, and no volume ties it to this node")
-                : Optional.empty();
+        return Optional.empty();
     }
 
     private static boolean isOnThisNode(PersistentVolume volume) {

@@ -12,6 +12,7 @@ import com.codahale.metrics.MetricRegistry;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
@@ -396,6 +397,22 @@ final class OfflineStartTest {
 
         assertEquals(List.of(), podNames());
         eventually().until(() -> services.list().size() == 1);
+    }
+
+    @Test
+    void statefulSetPodThatAnEarlierReleaseSavedWaitsForAServer() throws Exception {
+        saveFirstBoot(SavedStateMode.NO_SECRETS);
+        stopAgent();
+        web.getMetadata()
+                .setOwnerReferences(
+                        List.of(new OwnerReferenceBuilder().withKind("StatefulSet").build()));
+        var _ =
+                new StateFiles(directory)
+                        .write(StateKey.ofPod(web), Stream.of(StateSaver.stableTree(web)));
+
+        rebootOffline(SavedStateMode.NO_SECRETS);
+
+        assertEquals(List.of(), podNames());
     }
 
     @Test

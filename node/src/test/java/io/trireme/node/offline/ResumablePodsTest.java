@@ -40,6 +40,11 @@ final class ResumablePodsTest {
             false | deletionTimestamp: "2026-01-01T00:00:00Z"     | Always    | phase: Running
             false | annotations: {trireme.io/failover: fenced}    | Always    | phase: Running
             false | annotations: {kubernetes.io/config.mirror: a} | Always    | phase: Running
+            true  | ownerReferences: [{kind: ReplicaSet}]         | Always    | phase: Running
+            false | ownerReferences: [{kind: StatefulSet}]        | Always    | phase: Running
+            false | ownerReferences: [{kind: StatefulSet}], annotations: {trireme.io/offline-start: "false"} | Always | phase: Running
+            true  | ownerReferences: [{kind: StatefulSet}], annotations: {trireme.io/offline-start: "true"}  | Always | phase: Running
+            false | annotations: {trireme.io/failover: fenced, trireme.io/offline-start: "true"}             | Always | phase: Running
             """)
     void onlyARunningPodThatAlwaysRestartsIsACandidate(
             boolean candidate, String metadata, String policy, String status) {
@@ -58,19 +63,17 @@ final class ResumablePodsTest {
             delimiter = '|',
             textBlock =
                     """
-            true  | ReplicaSet  | volumes: []                     |
-            false | StatefulSet | volumes: []                     |
-            true  | StatefulSet | volumes: []                     | local: {path: /d}, ON_N1
-            false | StatefulSet | volumes: []                     | hostPath: {path: /d}
-            true  | ReplicaSet  | volumes: []                     | hostPath: {path: /d}
-            false | ReplicaSet  | volumes: []                     | local: {path: /d}
-            false | ReplicaSet  | volumes: []                     | csi: {driver: d}, ON_N1
-            false | ReplicaSet  | volumes: []                     | nfs: {path: /d}
-            false | ReplicaSet  | volumes: [{nfs: {path: /d}}]    |
-            false | ReplicaSet  | resourceClaims: [{name: gpu}]   |
+            true  | volumes: []                     |
+            true  | volumes: []                     | local: {path: /d}, ON_N1
+            true  | volumes: []                     | hostPath: {path: /d}
+            false | volumes: []                     | local: {path: /d}
+            false | volumes: []                     | csi: {driver: d}, ON_N1
+            false | volumes: []                     | nfs: {path: /d}
+            false | volumes: [{nfs: {path: /d}}]    |
+            false | resourceClaims: [{name: gpu}]   |
             """)
-    void podWaitsIfAnotherNodeCouldHaveItsIdentityOrItsVolume(
-            boolean starts, String owner, String spec, String volume) {
+    void podWaitsIfAnotherNodeCouldHaveItsVolumeOrItsDevice(
+            boolean starts, String spec, String volume) {
         List<PersistentVolume> volumes =
                 Stream.ofNullable(volume)
                         .map(source -> "{spec: {" + source.replace("ON_N1", ON_N1) + "}}")
@@ -79,12 +82,7 @@ final class ResumablePodsTest {
 
         assertEquals(
                 starts,
-                ResumablePods.findObstacle(
-                                yaml(
-                                        Pod.class,
-                                        "{metadata: {ownerReferences: [{kind: %s}]}, spec: {%s}}"
-                                                .formatted(owner, spec)),
-                                volumes)
+                ResumablePods.findObstacle(yaml(Pod.class, "{spec: {%s}}".formatted(spec)), volumes)
                         .isEmpty());
     }
 
