@@ -57,6 +57,14 @@ final class RunbooksTest {
             assertTrue(
                     runbooks(link.group(1)).getOrDefault(link.group(2), "").contains(alert),
                     link.group() + " does not name " + alert);
+            String page = link.group(1).replace(".md", "");
+            assertTrue(
+                    Pattern.compile(
+                                    "runbook_url: .*/runbooks/%s(\\.md)?#%s'?\n"
+                                            .formatted(page, link.group(2)))
+                            .matcher(rule.getValue() + "\n")
+                            .find(),
+                    alert + " has no runbook_url that leads to " + link.group());
             assertTrue(index.contains(alert), "alerts.md does not name " + alert);
         }
     }

@@ -177,7 +177,8 @@ class MonitoringIT {
         }
         assertFalse(queries.isEmpty());
         for (String rule : inRules("expr")) {
-            queries.add(rule.split(" (>|<|==) ", 2)[0].replace("\"5..\"", "\".+\""));
+            String compared = rule.replaceFirst("^absent\\(", "").split(" (>|<|==) ", 2)[0];
+            queries.add(compared.replace("\"5..\"", "\".+\""));
         }
         return queries;
     }
