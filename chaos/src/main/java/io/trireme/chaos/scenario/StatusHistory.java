@@ -73,11 +73,14 @@ record StatusHistory(
                                                             seconds(
                                                                     first.endNanos()
                                                                             - fault.startNanos()),
-                                                            first.report()
-                                                                    .findProblem(fault.server())
-                                                                    .orElseThrow())));
+                                                            firstCause(first, fault.server()))));
         }
         return new CheckResult("status", summary.toString(), findings);
+    }
+
+    /** A starting server lists every readiness check, and the others wait for the first. */
+    private static String firstCause(Reading reading, String server) {
+        return reading.report().findProblem(server).orElseThrow().split("; ", 2)[0];
     }
 
     /** The unbroken runs of polls that found a server silent, down or not ready. */

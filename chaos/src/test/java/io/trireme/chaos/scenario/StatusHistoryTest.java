@@ -42,6 +42,14 @@ final class StatusHistoryTest {
     }
 
     @Test
+    void summaryGivesOnlyTheFirstOfSeveralCauses() {
+        stallUntil(20);
+        report("b", 5, STALL + "; poststarthook/a: waiting; poststarthook/b: waiting");
+
+        assertEquals("1 reports; named a after 5.0 s (" + STALL + ")", check().summary());
+    }
+
+    @Test
     void oneLateHealthyReportFailsThoughTheCauseWasNamed() {
         stallUntil(20);
         report("b", 2, STALL);
