@@ -1,5 +1,6 @@
 package io.trireme.deploy;
 
+import io.trireme.api.text.TerminalText;
 import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.node.linux.CommandException;
@@ -10,6 +11,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.util.stream.Collectors;
 
 /** What people are told of an exception; the JDK's own messages are often a bare path. */
 final class ErrorMessages {
@@ -19,6 +21,14 @@ final class ErrorMessages {
      * @return empty for what is no fault of the operator or the machine, but ours
      */
     static String of(Exception exception) {
+        // A server's message can quote an object's fields, or a tenant's webhook.
+        return messageOf(exception)
+                .lines()
+                .map(TerminalText::printable)
+                .collect(Collectors.joining("\n"));
+    }
+
+    private static String messageOf(Exception exception) {
         return switch (exception) {
             case ConfigException wrong -> wrong.getMessage();
             case RejectedException rejected -> rejected.getMessage();

@@ -11,6 +11,13 @@ import java.nio.file.NoSuchFileException;
 
 final class ErrorMessagesTest {
     @Test
+    void messageKeepsItsLinesButCannotControlTheTerminal() {
+        assertEquals(
+                "denied: ?[2Jrun this\nsee the log",
+                ErrorMessages.of(new IOException("denied: \u001b[2Jrun this\nsee the log")));
+    }
+
+    @Test
     void barePathBecomesASentence() {
         assertEquals(
                 "/d: permission denied; run it as the owner, or use another directory",

@@ -10,6 +10,7 @@ import io.trireme.api.pod.PodStates;
 import io.trireme.api.pod.Tolerations;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.json.ObjectCodec;
+import io.trireme.controllers.workload.NodeStates;
 import io.trireme.controllers.workload.Owners;
 import io.trireme.scheduler.framework.CycleState;
 import io.trireme.scheduler.framework.Diagnosis;
@@ -63,15 +64,15 @@ final class NodeLossSimulation {
     }
 
     List<DisplacedPod> run() {
+        Set<String> withPeers = controllersWithReadyPodsElsewhere(List.copyOf(lost.pods()));
         List<PodInfo> pods =
                 lost.pods().stream()
-                        .filter(pod -> !pod.terminating())
+                        .filter(pod -> !pod.terminating() || isStillMissed(pod, withPeers))
                         .sorted(
                                 Comparator.comparingInt(PodInfo::priority)
                                         .reversed()
                                         .thenComparing(PodInfo::key))
                         .toList();
-        Set<String> withPeers = controllersWithReadyPodsElsewhere(pods);
         Map<ObjectKey, Result> results = simulate(pods);
         return pods.stream()
                 .map(
@@ -85,6 +86,18 @@ final class NodeLossSimulation {
                                     withPeers.contains(controllerUid(pod)));
                         })
                 .toList();
+    }
+
+    /**
+     * Whether a pod was evicted from a node that is down, and no other pod has taken its place.
+     * Such a pod terminates until the node returns, and so long a StatefulSet cannot reuse its
+     * name.
+     */
+    private boolean isStillMissed(PodInfo pod, Set<String> withPeers) {
+        return !NodeStates.ready(lost.node())
+                && PodStates.condition(pod.pod(), "DisruptionTarget").isPresent()
+                && (controllerKind(pod).equals("StatefulSet")
+                        || !withPeers.contains(controllerUid(pod)));
     }
 
     private Map<ObjectKey, Result> simulate(List<PodInfo> pods) {
@@ -114,7 +127,7 @@ final class NodeLossSimulation {
 
     /** Empty if a controller replaces the pod and this scheduler places the replacement. */
     private Optional<Result> findFixedFate(PodInfo pod) {
-        String kind = Owners.controllerOf(pod.pod()).map(OwnerReference::getKind).orElse("");
+        String kind = controllerKind(pod);
         boolean fenced = failsOver(pod.pod());
         if (kind.equals("DaemonSet") || PodOrigin.isMirror(pod.pod())) {
             return Result.of(Fate.ENDS, "it belongs to this node");
@@ -264,6 +277,10 @@ final class NodeLossSimulation {
             }
         }
         return found;
+    }
+
+    private static String controllerKind(PodInfo pod) {
+        return Owners.controllerOf(pod.pod()).map(OwnerReference::getKind).orElse("");
     }
 
     private static String controllerUid(PodInfo pod) {

@@ -92,6 +92,33 @@ class NodeLossSimulationTest {
     }
 
     @Test
+    void evictedPodsOfADeadNodeCountUntilOthersHaveTakenTheirPlace() {
+        scheduler.put(node("a", "z"), node("b", "z"));
+        Pod successor = owned("ReplicaSet", "replaced2", "b", requests(""));
+        successor.setStatus(status("Ready"));
+        Pod deleted = owned("StatefulSet", "deleted", "a", requests(""));
+        deleted.getMetadata().setDeletionTimestamp("2030-01-01T00:00:00Z");
+        scheduler.put(successor, deleted);
+        for (Pod evicted :
+                List.of(
+                        owned("StatefulSet", "db", "a", requests("")),
+                        owned("ReplicaSet", "replaced1", "a", requests("")),
+                        owned("ReplicaSet", "waiting", "a", requests("cpu: 9")))) {
+            evicted.getMetadata().setDeletionTimestamp("2030-01-01T00:00:00Z");
+            evicted.setStatus(status("DisruptionTarget"));
+            scheduler.put(evicted);
+        }
+
+        assertEquals(List.of("db STAYS", "waiting UNSCHEDULABLE"), lose("a"));
+    }
+
+    private static PodStatus status(String condition) {
+        return TestCore.yaml(
+                PodStatus.class,
+                "{phase: Running, conditions: [{type: %s, status: 'True'}]}".formatted(condition));
+    }
+
+    @Test
     void fencedPodWithAnObstacleFaresLikeAnUnfencedOne() {
         scheduler.put(node("a", "z"), node("b", "z"));
         for (Pod pod :

@@ -1,5 +1,6 @@
 package io.trireme.deploy.status;
 
+import io.trireme.api.text.TerminalText;
 import io.trireme.deploy.status.ServerStatus.LeaseStatus;
 
 import java.time.Instant;
@@ -142,8 +143,12 @@ public final class StatusTable {
                 : note;
     }
 
-    /** Rows with their columns padded to equal width. */
-    public static String table(List<List<String>> rows) {
+    /** Rows with their columns padded to equal width. A cell may hold a tenant's text. */
+    public static String table(List<List<String>> cells) {
+        List<List<String>> rows =
+                cells.stream()
+                        .map(row -> row.stream().map(TerminalText::printable).toList())
+                        .toList();
         int columns = rows.getFirst().size();
         int[] widths = new int[columns];
         for (List<String> row : rows) {

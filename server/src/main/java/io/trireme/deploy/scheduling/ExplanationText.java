@@ -1,5 +1,7 @@
 package io.trireme.deploy.scheduling;
 
+import static io.trireme.api.text.TerminalText.printable;
+
 import io.trireme.deploy.status.StatusTable;
 import io.trireme.scheduler.explain.Explanation;
 import io.trireme.scheduler.explain.Explanation.NodeDetail;
@@ -10,7 +12,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** An explanation as {@code trireme explain} prints it. */
+/**
+ * An explanation as {@code trireme explain} prints it. Reasons and remedies quote a pod's fields,
+ * which may hold any text.
+ */
 public final class ExplanationText {
     private ExplanationText() {}
 
@@ -27,8 +32,7 @@ public final class ExplanationText {
         for (NodeDetail node : explanation.nodes()) {
             if (!node.feasible()) {
                 sections.add(
-                        node.name()
-                                + "\n"
+                        line(node.name())
                                 + node.rejections().stream()
                                         .map(one -> rejection(one, "  "))
                                         .collect(Collectors.joining()));
@@ -56,13 +60,8 @@ public final class ExplanationText {
                         ? "No node was evaluated"
                         : "It fits on %d of %d nodes"
                                 .formatted(explanation.feasibleCount(), explanation.nodeCount());
-        return "Pod %s/%s %s.\n%s (profile %s).\n"
-                .formatted(
-                        explanation.namespace(),
-                        explanation.name(),
-                        state,
-                        fit,
-                        explanation.profile());
+        return line("Pod %s/%s %s.".formatted(explanation.namespace(), explanation.name(), state))
+                + line("%s (profile %s).".formatted(fit, explanation.profile()));
     }
 
     private static String summary(Explanation explanation) {
@@ -100,11 +99,13 @@ public final class ExplanationText {
     }
 
     private static String rejection(Rejection rejection, String indent) {
-        var text =
-                new StringBuilder(indent + rejection.plugin() + ": " + rejection.reason() + "\n");
-        rejection
-                .remedies()
-                .forEach(remedy -> text.append(indent).append("  -> ").append(remedy).append('\n'));
-        return text.toString();
+        return line(indent + rejection.plugin() + ": " + rejection.reason())
+                + rejection.remedies().stream()
+                        .map(remedy -> line(indent + "  -> " + remedy))
+                        .collect(Collectors.joining());
+    }
+
+    private static String line(String text) {
+        return printable(text) + "\n";
     }
 }

@@ -1,5 +1,9 @@
 package io.trireme.deploy.scheduling;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+
 import io.trireme.deploy.status.QuorumLoss;
 
 import java.util.ArrayList;
@@ -8,14 +12,16 @@ import java.util.List;
 /**
  * The effects of a node's loss. The components are the fields of the JSON document.
  *
+ * @param down whether the node is not ready, so that the effects have begun
  * @param survives whether the quorum holds, every Service keeps an endpoint, and every workload
  *     keeps or regains a pod
- * @param services those whose ready endpoints are all on the node
+ * @param services those that have an endpoint on the node, and no ready one elsewhere
  * @param pods the node's pods, those that need attention first
  * @param volumes those whose data no other node can reach
  */
 public record NodeLoss(
         String name,
+        @JsonSetter(nulls = Nulls.AS_EMPTY) boolean down,
         boolean survives,
         QuorumLoss quorum,
         List<LostService> services,
@@ -23,7 +29,7 @@ public record NodeLoss(
         List<LostVolume> volumes) {
 
     /**
-     * @param endpoints the number of ready ones
+     * @param endpoints the number on the node; of a ready node, only the ready ones
      */
     public record LostService(String namespace, String name, int endpoints) {}
 
@@ -48,6 +54,7 @@ public record NodeLoss(
 
     static NodeLoss of(
             String name,
+            boolean down,
             QuorumLoss quorum,
             List<LostService> services,
             List<LostPod> pods,
@@ -56,21 +63,39 @@ public record NodeLoss(
                 quorum.survives()
                         && services.isEmpty()
                         && pods.stream().noneMatch(LostPod::stopsWorkload);
-        return new NodeLoss(name, survives, quorum, services, pods, volumes);
+        return new NodeLoss(name, down, survives, quorum, services, pods, volumes);
+    }
+
+    /** The result in a sentence or two, which the command and the console both show. */
+    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+    public String summary() {
+        if (down) {
+            return "%s is not ready. Its loss %s."
+                    .formatted(name, survives ? "interrupts no Service" : harm("s"));
+        }
+        return survives
+                ? "The cluster and its workloads survive the loss of %s.".formatted(name)
+                : "The loss of %s would %s.".formatted(name, harm());
     }
 
     /** The harm in numbers. It names no object, since those who read the status may see none. */
     String harm() {
+        return harm("");
+    }
+
+    private String harm(String verbEnding) {
         var parts = new ArrayList<String>();
         if (!quorum.survives()) {
-            parts.add("end the quorum");
+            parts.add("end" + verbEnding + " the quorum");
         }
         if (!services.isEmpty()) {
-            parts.add("interrupt " + count(services.size(), "Service"));
+            parts.add("interrupt" + verbEnding + " " + count(services.size(), "Service"));
         }
         long stopped = pods.stream().filter(LostPod::stopsWorkload).count();
         if (stopped > 0) {
-            parts.add("stop " + count(stopped, "pod") + " with no replica or replacement");
+            parts.add(
+                    "stop%s %s with no replica or replacement"
+                            .formatted(verbEnding, count(stopped, "pod")));
         }
         return String.join(" and ", parts);
     }

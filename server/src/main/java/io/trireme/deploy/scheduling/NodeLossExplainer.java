@@ -9,6 +9,7 @@ import io.trireme.api.pod.NodeSelectors;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.json.ObjectCodec;
+import io.trireme.controllers.workload.NodeStates;
 import io.trireme.controllers.workload.Owners;
 import io.trireme.controllers.workload.PodClaims;
 import io.trireme.deploy.scheduling.NodeLoss.LostPod;
@@ -37,6 +38,7 @@ import java.util.stream.Stream;
 /** Finds the effects of a node's loss in this server's scheduler and watch caches. */
 public final class NodeLossExplainer {
     static final GroupResource NODES = new GroupResource("", "nodes");
+    static final String HOLLOW = "trireme.io/hollow";
 
     private static final GroupResource SERVICES = new GroupResource("", "services");
     static final GroupResource VOLUMES = new GroupResource("", "persistentvolumes");
@@ -87,14 +89,11 @@ public final class NodeLossExplainer {
         String name = node.getMetadata().getName();
         List<DisplacedPod> displaced = displace(name);
         List<Pod> pods = displaced.stream().map(DisplacedPod::pod).toList();
-        var hosts = new HashSet<>(Set.of(name));
-        if (node.getStatus() != null) {
-            node.getStatus().getAddresses().forEach(address -> hosts.add(address.getAddress()));
-        }
         return NodeLoss.of(
                 name,
-                quorumWithout.apply(hosts),
-                services(name, pods),
+                !NodeStates.ready(node),
+                quorumWithout.apply(hosts(node)),
+                services(node, pods),
                 displaced.stream()
                         .map(one -> withTemplate(one, name))
                         .sorted(
@@ -103,6 +102,18 @@ public final class NodeLossExplainer {
                         .map(NodeLossExplainer::describe)
                         .toList(),
                 volumes.apply(pods));
+    }
+
+    /** A hollow node is no machine: its address is that of the process that simulates it. */
+    private static Set<String> hosts(Node node) {
+        if (NodeStates.labels(node).containsKey(HOLLOW)) {
+            return Set.of();
+        }
+        var hosts = new HashSet<>(Set.of(node.getMetadata().getName()));
+        if (node.getStatus() != null) {
+            node.getStatus().getAddresses().forEach(address -> hosts.add(address.getAddress()));
+        }
+        return hosts;
     }
 
     /** An obstacle can depend on the node's other pods, which only a first evaluation lists. */
@@ -164,7 +175,7 @@ public final class NodeLossExplainer {
     }
 
     /** Only the slices of Services that may select one of the pods are read. */
-    private List<LostService> services(String node, List<Pod> pods) {
+    private List<LostService> services(Node node, List<Pod> pods) {
         Set<String> addresses =
                 pods.stream()
                         .flatMap(pod -> Stream.ofNullable(pod.getStatus()))
@@ -197,21 +208,24 @@ public final class NodeLossExplainer {
                 .allMatch(term -> term.getValue().asString("").equals(labels.get(term.getKey())));
     }
 
-    private Optional<LostService> findLost(ObjectKey service, String node, Set<String> addresses) {
+    /** On a node that is not ready, the loss itself has made the endpoints unready. */
+    private Optional<LostService> findLost(ObjectKey service, Node node, Set<String> addresses) {
         var endpoints = new HashSet<String>();
         String label = "kubernetes.io/service-name";
         for (var slice : objects.labelled(SLICES, service.namespace(), label, service.name())) {
             for (JsonNode endpoint : slice.path("endpoints")) {
-                if (!endpoint.at("/conditions/ready").asBoolean(true)) {
-                    continue;
-                }
+                boolean ready = endpoint.at("/conditions/ready").asBoolean(true);
                 String address = endpoint.at("/addresses/0").asString("");
-                if (!endpoint.path("nodeName").asString("").equals(node)
-                        && !addresses.contains(address)) {
+                boolean here =
+                        endpoint.path("nodeName").asString("").equals(node.getMetadata().getName())
+                                || addresses.contains(address);
+                if (ready && !here) {
                     return Optional.empty();
                 }
-                // A pod with two address families is one endpoint.
-                endpoints.add(endpoint.at("/targetRef/name").asString(address));
+                if (here && (ready || !NodeStates.ready(node))) {
+                    // A pod with two address families is one endpoint.
+                    endpoints.add(endpoint.at("/targetRef/name").asString(address));
+                }
             }
         }
         return Optional.of(new LostService(service.namespace(), service.name(), endpoints.size()))

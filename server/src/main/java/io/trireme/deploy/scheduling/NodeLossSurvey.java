@@ -103,7 +103,7 @@ public final class NodeLossSurvey implements NodeLossCheck, AutoCloseable {
     private Optional<String> survey(long start) throws InterruptedException {
         List<Node> nodes =
                 objects.list(NodeLossExplainer.NODES, "").stream()
-                        .filter(node -> !node.at("/metadata/labels").has("trireme.io/hollow"))
+                        .filter(node -> !node.at("/metadata/labels").has(NodeLossExplainer.HOLLOW))
                         .sorted(
                                 Comparator.comparing(
                                                 (JsonNode node) ->

@@ -14,15 +14,12 @@ public final class NodeLossText {
 
     public static String of(NodeLoss loss) {
         var sections = new ArrayList<String>();
-        sections.add(
-                (loss.survives()
-                                ? "The cluster and its workloads survive the loss of %s.\n"
-                                        .formatted(loss.name())
-                                : "The loss of %s would %s.\n".formatted(loss.name(), loss.harm()))
-                        + quorum(loss.quorum()));
+        sections.add(loss.summary() + "\n" + quorum(loss.quorum()));
         sections.addAll(
                 section(
-                        "Services with all their endpoints on it",
+                        loss.down()
+                                ? "Services that are down"
+                                : "Services with all their endpoints on it",
                         List.of("SERVICE", "ENDPOINTS"),
                         loss.services(),
                         one -> List.of(one.namespace() + "/" + one.name(), "" + one.endpoints())));
@@ -42,7 +39,7 @@ public final class NodeLossText {
                         pod -> List.of(key(pod), pod.reason())));
         sections.addAll(
                 section(
-                        "Pods that are replaced",
+                        loss.down() ? "Pods that wait for a replacement" : "Pods that are replaced",
                         List.of("POD", "FITS ON"),
                         pods(loss, "moves"),
                         pod -> List.of(key(pod), pod.nodeName())));

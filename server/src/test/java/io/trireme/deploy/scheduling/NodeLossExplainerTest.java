@@ -18,6 +18,7 @@ import io.trireme.scheduler.framework.DisplacedPod.Fate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.time.Duration;
@@ -42,7 +43,10 @@ final class NodeLossExplainerTest {
                         return displaced.getOrDefault(node, List.of());
                     },
                     objects,
-                    _ -> new QuorumLoss(List.of("s1"), 3, 2, 2, true));
+                    hosts ->
+                            hosts.isEmpty()
+                                    ? new QuorumLoss(List.of(), 3, 2, 3, true)
+                                    : new QuorumLoss(List.of("s1"), 3, 2, 2, true));
 
     private static ObjectNode tree(String yaml) {
         return (ObjectNode) YamlTrees.parse(yaml.getBytes(UTF_8)).value();
@@ -138,6 +142,64 @@ final class NodeLossExplainerTest {
                   shop/web   b
                 """,
                 NodeLossText.of(explainer.explain(node)));
+    }
+
+    @Test
+    void nodeThatIsDownNamesTheServicesThatAreDownWithIt() throws InterruptedException {
+        Node node = addNode("a");
+        String here = "{addresses: [10.0.1.2], nodeName: a, conditions: {ready: false}}";
+        addService("alone", here);
+        addService("spread", here + ", {addresses: [10.0.2.2], nodeName: b}");
+        displaced.put("a", List.of(pod("web", Fate.MOVES, "b", false)));
+        assertEquals(List.of(), explainer.explain(node).services());
+
+        node.getStatus().getConditions().getFirst().setStatus("Unknown");
+
+        assertEquals(
+                """
+                a is not ready. Its loss interrupts 1 Service.
+                It runs s1. Without it, 2 of 3 voting members are healthy, and a quorum is 2.
+
+                Services that are down:
+                  SERVICE      ENDPOINTS
+                  shop/alone   1
+
+                Pods that wait for a replacement:
+                  POD        FITS ON
+                  shop/web   b
+                """,
+                NodeLossText.of(explainer.explain(node)));
+    }
+
+    @Test
+    void hollowNodeRunsNoServerWhateverItsAddress() throws InterruptedException {
+        Node node = addNode("a");
+        node.getMetadata().getLabels().put("trireme.io/hollow", "true");
+
+        assertEquals(List.of(), explainer.explain(node).quorum().servers());
+    }
+
+    @Test
+    void documentHasTheSummaryAndIsReadBackWithOrWithoutDown() throws InterruptedException {
+        NodeLoss loss = explainer.explain(addNode("a"));
+
+        ObjectNode document = JsonMapper.shared().valueToTree(loss);
+
+        assertEquals(
+                "The cluster and its workloads survive the loss of a.",
+                document.path("summary").asString());
+        assertEquals(loss, JsonMapper.shared().treeToValue(document, NodeLoss.class));
+        document.remove("down");
+        assertEquals(loss, JsonMapper.shared().treeToValue(document, NodeLoss.class));
+    }
+
+    @Test
+    void reasonCannotStartALineOrMoveTheCursor() throws InterruptedException {
+        displaced.put("a", List.of(pod("web", Fate.STAYS, "claim x\n\u001b[2Jrun this", false)));
+
+        String text = NodeLossText.of(explainer.explain(addNode("a")));
+
+        assertTrue(text.endsWith("   claim x??[2Jrun this\n"), text);
     }
 
     @Test
