@@ -21,6 +21,23 @@
     <dependency><groupId>io.trireme</groupId><artifactId>apiserver</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>api-machinery</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
+  <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <!-- The console serves the runbooks, and the parts of the manual that they link to. -->
+      <resource>
+        <directory>../docs</directory>
+        <targetPath>io/trireme/deploy/console</targetPath>
+        <includes>
+          <include>concepts/*.md</include>
+          <include>getting-started/*.md</include>
+          <include>reference/*.md</include>
+          <include>runbooks/*.md</include>
+          <include>tasks/*.md</include>
+        </includes>
+      </resource>
+    </resources>
+  </build>
   <profiles>
     <profile>
       <!-- Every recorded scenario of the controllers, or some with -Dscenarios=job,deployment#3:

@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import {
     DEFAULT_FILTER,
+    filterIn,
+    fragmentOf,
     history,
     search,
     undeleteCommand,
@@ -61,4 +63,12 @@ test("a name stays one argument of the command", () => {
     const command = (name) => undeleteCommand({ resource: "roles", namespace: "", name });
     assert.equal(command("a'; b"), "trireme undelete roles 'a'\\''; b'");
     assert.equal(command("--yes"), "trireme undelete roles/--yes");
+});
+
+test("a search survives in the URL, and a wrong period is the default", () => {
+    const filter = { ...DEFAULT_FILTER, kind: "cm", name: "a&b #c", hours: 0, deleted: true };
+    assert.deepEqual(filterIn(fragmentOf(filter)), filter);
+    assert.equal(fragmentOf(DEFAULT_FILTER), "#history");
+    assert.deepEqual(filterIn("#history?hours=x"), DEFAULT_FILTER);
+    assert.equal(filterIn(""), null);
 });

@@ -89,28 +89,76 @@ test("a missing right is named, and the other panels are shown", () => {
     assert.match(page, /You need the right to get \/trireme\/v1\/cluster.*"n1"/);
 });
 
-/** The page with an open node whose loss is as given. */
-function withLoss(loss, lossFailure) {
+const OUTAGE = {
+    summary: "The loss of n1 would interrupt 1 Service.",
+    survives: false,
+    quorum: { servers: ["a"], voters: 3, needed: 2, remaining: 2, survives: true },
+    services: [{ namespace: "shop", name: "web", endpoints: 2 }],
+    pods: [{ namespace: "shop", name: "db-0", outcome: "stays", reason: "it waits" }],
+    volumes: [],
+};
+
+/** The page with an open node, whose loss was read 4 s ago. */
+function withLoss(value, failure = null, change = () => {}) {
     return rendered((state) => {
+        state.cluster.time = 10_000;
         state.nodes.value = new Map([["n1", { name: "n1", status: "Ready" }]]);
-        state.openNode = { name: "n1", object: { metadata: {} }, failure: null, loss, lossFailure };
+        state.openNode = {
+            name: "n1",
+            object: { value: { metadata: {} }, time: 6000, failure: null },
+            loss: { value, time: 6000, failure },
+        };
+        change(state);
     });
 }
 
-test("an open node shows what its loss would do, or the missing right", () => {
-    const page = withLoss({
-        survives: false,
-        quorum: { servers: ["a"], voters: 3, needed: 2, remaining: 2, survives: true },
-        services: [{ namespace: "shop", name: "web", endpoints: 2 }],
-        pods: [{ namespace: "shop", name: "db-0", outcome: "stays", reason: "it waits" }],
-        volumes: [],
-    });
-    assert.match(page, /an outage.*It runs a\..*shop\/web: 2 endpoints.*shop\/db-0: it waits/);
-    assert.doesNotMatch(page, /Volumes left behind/);
+test("an open node shows what its loss would do, or the role that may see it", () => {
+    const page = withLoss(OUTAGE);
     assert.match(
-        withLoss(null, { status: 403, message: "" }),
-        /right to get \/trireme\/v1\/explain/,
+        page,
+        /checked 4 s ago.*would interrupt.*It runs a\..*shop\/web: 2 endpoints.*shop\/db-0: it waits/,
     );
+    assert.doesNotMatch(page, /Volumes left behind/);
+    assert.match(withLoss(null, { status: 403, message: "" }), /ClusterRole trireme:console/);
+});
+
+test("the loss of a node that is down is shown as a fact", () => {
+    const page = withLoss({ ...OUTAGE, down: true });
+    assert.match(page, /This node is down.*Services that are down.*shop\/web/);
+    assert.doesNotMatch(page, /If this node is lost/);
+});
+
+test("an old explanation is never green", () => {
+    const harmless = { ...OUTAGE, survives: true, services: [], pods: [] };
+    const loss = (page) => page.slice(page.indexOf("If this node"), page.indexOf("It runs a"));
+    const withoutQuorum = ({ cluster }) => (cluster.value.quorum.available = false);
+
+    assert.match(loss(withLoss(harmless)), /icon good/);
+    assert.match(loss(withLoss(harmless, { status: 0 })), /As of 4 s ago.*icon unknown/);
+    assert.match(loss(withLoss(harmless, null, withoutQuorum)), /As of .*icon unknown/);
+});
+
+test("the filter tells ready nodes from those that are not", () => {
+    const all = [
+        { name: "up", status: "Ready" },
+        { name: "off", status: "NotReady,SchedulingDisabled" },
+    ];
+    const names = (filter) => pageOfNodes(all, filter, 0).rows.map((row) => row.node.name);
+
+    assert.deepEqual(["ready", "not ready", "cordoned", "ff"].map(names), [
+        ["up"],
+        ["off"],
+        ["off"],
+        ["off"],
+    ]);
+});
+
+test("an off-site archive does not add a seventh fact", () => {
+    const page = rendered(({ cluster }) => {
+        cluster.value.backup.offSite = { enabled: true, last: at(0) };
+    });
+    assert.equal(page.match(/"tag":"dt"/g).length, 6);
+    assert.match(page, /changes off site 10 s ago/);
 });
 
 test("unknown values are not shown as null or NaN", () => {

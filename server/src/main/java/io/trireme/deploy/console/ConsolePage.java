@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
-/** The page's files, which everyone may read. Each is loaded when it is first requested. */
+/**
+ * The page's files and the manual, which everyone may read. Each is loaded when it is first
+ * requested.
+ */
 public final class ConsolePage {
     static final String PATH = "/trireme/console/";
 
@@ -33,13 +36,23 @@ public final class ConsolePage {
                     .add("Cache-Control", "no-store")
                     .build();
 
-    private static final Pattern FILE_NAME = Pattern.compile("[a-z]+\\.(html|css|js|svg)");
+    /** The build copies the manual's directories beside the page's files. */
+    private static final Pattern MANUAL_PAGE = Pattern.compile("[a-z-]+/[a-z-]+");
+
+    private static final Pattern FILE_NAME =
+            Pattern.compile("(?:[a-z-]+/)?[a-z-]+\\.(html|css|js|svg|md)");
     private static final Map<String, String> TYPES =
             Map.of(
-                    "html", "text/html; charset=utf-8",
-                    "css", "text/css; charset=utf-8",
-                    "js", "text/javascript; charset=utf-8",
-                    "svg", "image/svg+xml");
+                    "html",
+                    "text/html; charset=utf-8",
+                    "css",
+                    "text/css; charset=utf-8",
+                    "js",
+                    "text/javascript; charset=utf-8",
+                    "svg",
+                    "image/svg+xml",
+                    "md",
+                    "text/plain; charset=utf-8");
 
     private final Map<String, ApiReply.Full> files = new ConcurrentHashMap<>();
 
@@ -55,8 +68,14 @@ public final class ConsolePage {
             return Optional.of(text(405, "the console is read-only", "Allow", "GET, HEAD"));
         }
         String name = path.equals(PATH) ? "index.html" : path.substring(PATH.length());
-        return Optional.ofNullable(files.computeIfAbsent(name, ConsolePage::load))
+        return (MANUAL_PAGE.matcher(name).matches()
+                        ? findFile(name + ".md").flatMap(_ -> findFile("manual.html"))
+                        : findFile(name))
                 .or(() -> Optional.of(text(404, "the console has no such file", SECURITY_HEADERS)));
+    }
+
+    private Optional<ApiReply.Full> findFile(String name) {
+        return Optional.ofNullable(files.computeIfAbsent(name, ConsolePage::load));
     }
 
     static ApiReply.Full redirect() {

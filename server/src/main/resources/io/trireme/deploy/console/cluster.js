@@ -3,7 +3,16 @@
 import { h } from "./dom.js";
 import { UNKNOWN, bytes, capitalized, duration, number, roleName } from "./format.js";
 import { isLeading } from "./model.js";
-import { icon, panel, replicatedBadge, serverName, staleBadge, status, table } from "./parts.js";
+import {
+    icon,
+    panel,
+    replicatedBadge,
+    serverName,
+    staleBadge,
+    status,
+    table,
+    withCode,
+} from "./parts.js";
 
 /** @import {Leader, Server, Snapshot} from "./model.js" */
 
@@ -23,21 +32,8 @@ export function facts(snapshot) {
         [
             "Last backup",
             backup.last ? `${since(backup.last, snapshot)} ago` : "None yet",
-            backup.scheduled
-                ? backup.server
-                    ? `on ${backup.server}`
-                    : "scheduled"
-                : "not scheduled",
+            backupNote(snapshot),
         ],
-        ...(backup.offSite?.enabled
-            ? [
-                  [
-                      "Off site",
-                      backup.offSite.last ? `${since(backup.offSite.last, snapshot)} ago` : "None",
-                      "the newest change",
-                  ],
-              ]
-            : []),
         [
             "Certificates",
             expiry === null ? UNKNOWN : expiry > 0 ? duration(expiry) : "Expired",
@@ -61,6 +57,18 @@ export function facts(snapshot) {
             ),
         ),
     );
+}
+
+/** @param {Snapshot} snapshot */
+function backupNote(snapshot) {
+    const { scheduled, server, offSite } = snapshot.cluster.backup;
+    const local = !scheduled ? "not scheduled" : server ? `on ${server}` : "scheduled";
+    if (!offSite?.enabled) {
+        return local;
+    }
+    return offSite.last
+        ? `${local}; changes off site ${since(offSite.last, snapshot)} ago`
+        : `${local}; nothing off site yet`;
 }
 
 /**
@@ -143,7 +151,7 @@ function stateOf({ reachable, ready, reason, unhealthy, ageSeconds }, { age, sta
 function safetyOf({ safeToStop, stopReason }) {
     return [
         safeToStop ? status("good", "Yes") : status("bad", "No"),
-        h("small", {}, capitalized(stopReason ?? "")),
+        h("small", {}, withCode(capitalized(stopReason ?? ""))),
     ];
 }
 
@@ -206,7 +214,7 @@ export function level(snapshot) {
         h(
             "p.note",
             {},
-            next && h("strong", {}, `${capitalized(next)} `),
+            next && h("strong", {}, withCode(`${capitalized(next)} `)),
             "The level follows from the configuration and state; ",
             h("code", {}, "trireme chaos run"),
             " proves it.",

@@ -49,7 +49,27 @@ export const DEFAULT_FILTER = {
 };
 
 /**
- * @param {FormData} form
+ * The fragment of the view's URL.
+ * @param {Filter} filter
+ */
+export function fragmentOf(filter) {
+    const changed = Object.entries(filter)
+        .filter(([name, value]) => value !== DEFAULT_FILTER[/** @type {keyof Filter} */ (name)])
+        .map(([name, value]) => [name, String(value)]);
+    return changed.length > 0 ? `#history?${new URLSearchParams(changed)}` : "#history";
+}
+
+/**
+ * @param {string} fragment
+ * @returns {Filter | null} null if the fragment names another view
+ */
+export function filterIn(fragment) {
+    const match = /^#history(\?.*)?$/.exec(fragment);
+    return match && filterOf(new URLSearchParams(match[1]));
+}
+
+/**
+ * @param {FormData | URLSearchParams} form
  * @returns {Filter}
  */
 export function filterOf(form) {
@@ -58,7 +78,9 @@ export function filterOf(form) {
         kind: text("kind"),
         namespace: text("namespace"),
         name: text("name"),
-        hours: Number(text("hours")),
+        hours:
+            [...PERIODS.keys()].find((one) => String(one) === text("hours")) ??
+            DEFAULT_FILTER.hours,
         deleted: form.has("deleted"),
         all: form.has("all"),
     };
@@ -196,7 +218,8 @@ function changes({ value, failure }, open, now) {
         `The archive begins at ${time(value.archive.since)}.`,
         ...value.archive.gaps.map((gap) => `It lacks ${time(gap.from)} to ${time(gap.to)}.`),
         value.truncated && "Only the newest are shown; name a kind or a namespace.",
-        value.filtered && "Objects whose history you may not list are left out.",
+        value.filtered &&
+            "Objects whose history you may not list are left out. The ClusterRole trireme:console covers what the role view may read.",
     ];
     const columns = ["td:Time", "th:Object", "td:Namespace", "td:Last change"];
     return [

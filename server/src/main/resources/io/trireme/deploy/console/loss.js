@@ -1,13 +1,13 @@
 // What the loss of a node would do, as `trireme explain node` reports it.
 
 import { h } from "./dom.js";
-import { count, list } from "./format.js";
-import { status } from "./parts.js";
+import { count, duration, list } from "./format.js";
+import { feedBadge, missingRight, status } from "./parts.js";
 
-/** @import {Failure, LostPod, NodeLoss} from "./model.js" */
+/** @import {Child} from "./dom.js" */
+/** @import {Feed, LostPod, NodeLoss} from "./model.js" */
 
-const RIGHT =
-    "get /trireme/v1/explain/nodes/* and nodes, and to list pods, services and persistentvolumes";
+const RIGHT = "explain a node's loss, which names pods, Services and volumes";
 
 /** @param {NodeLoss["quorum"]} quorum */
 function quorumText({ servers, remaining, voters, needed }) {
@@ -36,28 +36,31 @@ function pods(loss, outcome) {
 }
 
 /**
- * @param {NodeLoss | null} loss
- * @param {Failure | null} failure
+ * @param {Feed<NodeLoss>} feed
+ * @param {Child} oldView a badge, if the server explains from an old view of the cluster
+ * @param {number} time
  */
-export function nodeLoss(loss, failure) {
-    const title = h("h4", {}, "If this node is lost");
+export function nodeLoss(feed, oldView, time) {
+    const { value: loss, failure } = feed;
+    const title = loss?.down ? "This node is down" : "If this node is lost";
     if (!loss) {
-        const text =
-            failure?.status === 403
-                ? `You need the right to ${RIGHT}.`
-                : (failure?.message ?? "Loading…");
-        return h("div.loss", {}, title, h("p", {}, text));
+        const text = failure?.status === 403 ? missingRight(RIGHT) : failure?.message;
+        return h("div.loss", {}, h("h4", {}, title), h("p", {}, text ?? "Loading…"));
     }
+    const old = oldView || feedBadge(feed, time);
+    const age = h("small", {}, `checked ${duration((time - feed.time) / 1000)} ago`);
+    const tone = !loss.survives ? "bad" : loss.down ? "warning" : "good";
     const moving = pods(loss, "moves").length;
     const quorum = quorumText(loss.quorum);
     const groups = {
         Quorum: [loss.quorum.survives ? quorum : status("bad", quorum)],
-        "Interrupted Services": loss.services.map(({ namespace, name, endpoints }) =>
-            finding(
-                true,
-                `${namespace}/${name}`,
-                `${count(endpoints, "endpoint")}, none elsewhere`,
-            ),
+        [loss.down ? "Services that are down" : "Interrupted Services"]: loss.services.map(
+            ({ namespace, name, endpoints }) =>
+                finding(
+                    true,
+                    `${namespace}/${name}`,
+                    `${count(endpoints, "endpoint")}, none elsewhere`,
+                ),
         ),
         "Fit nowhere else": pods(loss, "unschedulable"),
         "Will not move": pods(loss, "stays"),
@@ -65,19 +68,14 @@ export function nodeLoss(loss, failure) {
             finding(false, claim, reason),
         ),
         "Not evaluated": pods(loss, "unknown"),
-        Replaced: moving > 0 ? [`${count(moving, "pod")}, on other nodes`] : [],
+        [loss.down ? "To be replaced" : "Replaced"]:
+            moving > 0 ? [`${count(moving, "pod")}, on other nodes`] : [],
     };
     return h(
         "div.loss",
         {},
-        title,
-        h(
-            "p",
-            {},
-            loss.survives
-                ? status("good", "The cluster and its workloads survive.")
-                : status("bad", "There will be an outage."),
-        ),
+        h("h4", {}, title, old || age),
+        h("p", {}, status(old ? "unknown" : tone, loss.summary)),
         h(
             "dl",
             {},

@@ -2,8 +2,8 @@
 
 import { pageTime } from "./clock.js";
 import { patch } from "./dom.js";
-import { DEFAULT_FILTER, filterOf, openObject, search } from "./history.js";
-import { initialState } from "./model.js";
+import { DEFAULT_FILTER, filterIn, filterOf, fragmentOf, openObject, search } from "./history.js";
+import { emptyFeed, initialState } from "./model.js";
 import { pageOf } from "./page.js";
 import { Session } from "./session.js";
 
@@ -55,7 +55,24 @@ function signIn(token) {
     state = { ...initialState(proxied), hasToken };
     session = new Session(state, token, { changed, rejected: () => signOut(hasToken) });
     session.open();
+    showView();
+}
+
+/** Shows the view that the URL names. */
+function showView() {
+    const filter = filterIn(location.hash);
+    state.history = filter && session && search(filter, caller);
     render();
+    // What the user has typed hides the values that the form was rendered with.
+    document.querySelector("form")?.reset();
+}
+
+/** @param {string} fragment empty for the overview */
+function navigate(fragment) {
+    if (fragment !== location.hash) {
+        history.pushState(null, "", fragment || location.pathname);
+    }
+    showView();
 }
 
 /** @param {boolean} rejected */
@@ -72,9 +89,7 @@ function signOut(rejected) {
 /** @type {Record<string, (value: string) => void>} */
 const actions = {
     "sign-out": () => signOut(false),
-    history: () => {
-        state.history = state.history ? null : search(DEFAULT_FILTER, caller);
-    },
+    history: () => navigate(state.history ? "" : fragmentOf(DEFAULT_FILTER)),
     "history-object": (index) => {
         const item = state.history?.list.value?.items[Number(index)];
         if (state.history && item) {
@@ -89,11 +104,8 @@ const actions = {
     },
     node: (name) => {
         state.openNode =
-            state.openNode?.name === name
-                ? null
-                : { name, object: null, failure: null, loss: null, lossFailure: null };
-        session?.loadOpenNode();
-        session?.loadNodeLoss();
+            state.openNode?.name === name ? null : { name, object: emptyFeed(), loss: emptyFeed() };
+        session?.restartOpenNode();
     },
 };
 
@@ -115,8 +127,7 @@ root.addEventListener("input", ({ target }) => {
 root.addEventListener("submit", (event) => {
     event.preventDefault();
     if (state.history && event.target instanceof HTMLFormElement) {
-        state.history = search(filterOf(new FormData(event.target)), caller);
-        render();
+        navigate(fragmentOf(filterOf(new FormData(event.target))));
         return;
     }
     const field = /** @type {HTMLInputElement} */ (document.getElementById("token"));
@@ -129,6 +140,8 @@ root.addEventListener("submit", (event) => {
         signOut(true);
     }
 });
+
+window.addEventListener("popstate", showView);
 
 document.addEventListener("visibilitychange", () => {
     session?.restartDetails();

@@ -88,6 +88,8 @@
 
 /**
  * @typedef {object} NodeLoss
+ * @property {string} summary
+ * @property {boolean} down
  * @property {boolean} survives
  * @property {{servers: string[], voters: number, needed: number, remaining: number, survives: boolean}} quorum
  * @property {{namespace: string, name: string, endpoints: number}[]} services
@@ -107,10 +109,8 @@
 /**
  * @typedef {object} OpenNode
  * @property {string} name
- * @property {NodeObject | null} object
- * @property {Failure | null} failure
- * @property {NodeLoss | null} loss
- * @property {Failure | null} lossFailure
+ * @property {Feed<NodeObject>} object
+ * @property {Feed<NodeLoss>} loss
  */
 
 /**
@@ -143,6 +143,11 @@ const STALE_SECONDS = 2.5;
 
 export const SAMPLE_SECONDS_MAX = 300;
 
+/** @returns {Feed<any>} */
+export function emptyFeed() {
+    return { value: null, time: 0, failure: null };
+}
+
 /**
  * @param {boolean} proxied
  * @returns {State}
@@ -152,9 +157,9 @@ export function initialState(proxied) {
         proxied,
         login: null,
         hasToken: false,
-        cluster: { value: null, time: 0, failure: null },
-        events: { value: null, time: 0, failure: null },
-        nodes: { value: null, time: 0, failure: null },
+        cluster: emptyFeed(),
+        events: emptyFeed(),
+        nodes: emptyFeed(),
         samples: [],
         timelineSeconds: 300,
         nodeFilter: "",

@@ -5,6 +5,7 @@ import { UNKNOWN, count, number } from "./format.js";
 import { nodeLoss } from "./loss.js";
 import { feedBadge, panel, placeholder, replicatedBadge, status, table } from "./parts.js";
 
+/** @import {Child} from "./dom.js" */
 /** @import {NodeRow, Snapshot, State} from "./model.js" */
 
 const PAGE_SIZE = 8;
@@ -24,19 +25,29 @@ function conditionOf(node) {
 }
 
 /**
+ * A state matches only from its start, so that "ready" does not find "Not ready".
+ * @param {NodeRow} node
+ * @param {string} state
+ * @param {string} filter in lower case
+ */
+function matchesFilter({ status: raw, ...columns }, state, filter) {
+    const states = `${state},${raw}`.toLowerCase().split(/, ?/);
+    return (
+        states.some((one) => one.startsWith(filter)) ||
+        Object.values(columns).join("\n").toLowerCase().includes(filter)
+    );
+}
+
+/**
  * @param {Iterable<NodeRow>} all
- * @param {string} filter text that any column must contain
+ * @param {string} filter the start of a state, or text that another column contains
  * @param {number} wanted the page, from 0; the nearest one that exists is returned
  */
 export function pageOfNodes(all, filter, wanted) {
     const text = filter.trim().toLowerCase();
     const matches = [...all]
         .map((node) => ({ node, ...conditionOf(node) }))
-        .filter(
-            (row) =>
-                !text ||
-                [row.text, ...Object.values(row.node)].join("\n").toLowerCase().includes(text),
-        )
+        .filter((row) => matchesFilter(row.node, row.text, text))
         .sort((a, b) => a.rank - b.rank || NAMES.compare(a.node.name, b.node.name));
     const pages = Math.max(1, Math.ceil(matches.length / PAGE_SIZE));
     const page = Math.max(0, Math.min(wanted, pages - 1));
@@ -89,7 +100,7 @@ export function nodes({ nodes: feed, nodeFilter, nodePage, openNode }, snapshot,
                   {},
                   feed.value.size > 0 ? "No node matches the filter." : "The cluster has no nodes.",
               ),
-        openNode && details(openNode),
+        openNode && details(openNode, old, time),
         pages > 1 &&
             h(
                 "nav.pager",
@@ -120,10 +131,15 @@ function pageButton(label, value, pages) {
     );
 }
 
-/** @param {NonNullable<State["openNode"]>} open */
-function details({ name, object, failure, loss, lossFailure }) {
-    if (!object || failure) {
-        return h("p.note", {}, `${name}: ${failure?.message ?? "loading…"}`);
+/**
+ * @param {NonNullable<State["openNode"]>} open
+ * @param {Child} old a badge, if the server's own view of the nodes is old
+ * @param {number} time
+ */
+function details({ name, object: feed, loss }, old, time) {
+    const object = feed.value;
+    if (!object) {
+        return h("p.note", {}, `${name}: ${feed.failure?.message ?? "loading…"}`);
     }
     const groups = {
         Conditions: (object.status?.conditions ?? []).map(
@@ -139,7 +155,7 @@ function details({ name, object, failure, loss, lossFailure }) {
     return h(
         "div.details",
         {},
-        h("h3", {}, name),
+        h("h3", {}, name, old || feedBadge(feed, time)),
         h(
             "dl",
             {},
@@ -148,6 +164,6 @@ function details({ name, object, failure, loss, lossFailure }) {
                 h("dd", {}, lines.length > 0 ? lines.map((line) => h("code", {}, line)) : "None"),
             ]),
         ),
-        nodeLoss(loss, lossFailure),
+        nodeLoss(loss, old, time),
     );
 }

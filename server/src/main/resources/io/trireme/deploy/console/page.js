@@ -32,7 +32,7 @@ export function pageOf(state, time) {
             children: [banner(state, snapshot), history(state.history, Date.now())],
         };
     }
-    const right = "get /trireme/v1/cluster (ClusterRole trireme:operator)";
+    const right = "get /trireme/v1/cluster";
     const main = h(
         snapshot?.stale ? "main.stale" : "main",
         {},
@@ -61,7 +61,13 @@ function banner(state, snapshot) {
     return h(
         "header.banner",
         {},
-        h("h1", {}, h("img", { src: "icon.svg", alt: "" }), "Trireme", h("span", {}, "Console")),
+        h(
+            "h1.brand",
+            {},
+            h("img", { src: "icon.svg", alt: "" }),
+            "Trireme",
+            h("span", {}, "Console"),
+        ),
         snapshot &&
             h(
                 "p",
@@ -166,7 +172,7 @@ function login(proxied, rejected) {
         ? ["Enter the code that ", h("code", {}, "trireme console"), " printed in its terminal."]
         : [
               "Use a token with the ClusterRole ",
-              h("code", {}, "trireme:operator"),
+              h("code", {}, "trireme:console"),
               ". It stays in this tab. With a kubeconfig, run ",
               h("code", {}, "trireme console"),
               " instead.",

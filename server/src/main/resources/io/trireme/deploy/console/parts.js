@@ -39,7 +39,7 @@ export function icon(tone) {
  * @param {string} text
  */
 export function status(tone, text) {
-    return h("span.status", {}, icon(tone), text);
+    return h("span.status", {}, icon(tone), h("span", {}, withCode(text)));
 }
 
 /**
@@ -105,6 +105,19 @@ export function feedBadge(feed, time) {
     return feed.value !== null && feed.failure !== null && ageBadge((time - feed.time) / 1000);
 }
 
+/** @param {string} right */
+export function missingRight(right) {
+    return `You need the right to ${right}. The ClusterRole trireme:console gives it.`;
+}
+
+/**
+ * A server's message, with what it has in backticks as code.
+ * @param {string} text
+ */
+export function withCode(text) {
+    return text.split(/`([^`]+)`/).map((part, index) => (index % 2 ? h("code", {}, part) : part));
+}
+
 /**
  * Stands in for data that has not been read.
  * @param {Failure | null} failure
@@ -114,8 +127,7 @@ export function placeholder(failure, right) {
     if (!failure) {
         return h("p.empty", {}, "Loading…");
     }
-    const title =
-        failure.status === 403 ? `You need the right to ${right}` : "Not available; retrying";
+    const title = failure.status === 403 ? missingRight(right) : "Not available; retrying";
     return h(
         "div.empty",
         {},

@@ -2,11 +2,14 @@ import { ApiError, failureOf, read } from "./api.js";
 import { pageTime } from "./clock.js";
 import { withSample } from "./model.js";
 
-/** @import {Cluster, ClusterEvent, Feed, NodeRow, State} from "./model.js" */
+/** @import {Cluster, ClusterEvent, Failure, Feed, NodeRow, State} from "./model.js" */
 /** @typedef {{columnDefinitions: {name: string}[], rows?: {cells: unknown[]}[]}} Table */
 
 const EVENTS_MAX = 500;
-const RETRY_MILLIS = { first: 50, max: 2000, forbidden: 10_000 };
+const RETRY_MILLIS = { first: 50, max: 2000, denied: 10_000 };
+
+// An explanation of a node's loss takes the scheduler's time.
+const POLL_MILLIS = 10_000;
 
 // A table row is a hundredth of the size of a Node.
 const TABLE = "application/json;as=Table;g=meta.k8s.io;v=v1";
@@ -14,13 +17,14 @@ const TABLE = "application/json;as=Table;g=meta.k8s.io;v=v1";
 const NODES = "/api/v1/nodes?pretty=false";
 const NODE_ROWS = `${NODES}&includeObject=None`;
 
-/** Keeps the state's three feeds current with one credential. Each fails and retries by itself. */
+/** Keeps the state's feeds current with one credential. Each fails and retries by itself. */
 export class Session {
     #state;
     #token;
     #listener;
     #all = new AbortController();
     #details = new AbortController();
+    #openNode = new AbortController();
 
     /**
      * @param {State} state
@@ -47,6 +51,7 @@ export class Session {
         const { events, nodes } = this.#state;
         this.#details.abort();
         this.#details = new AbortController();
+        this.restartOpenNode();
         if (document.hidden) {
             for (const feed of [events, nodes]) {
                 fail(feed, new ApiError(0, "paused while the tab was hidden"));
@@ -58,40 +63,49 @@ export class Session {
         this.#follow(nodes, both, (signal) => this.#watchNodes(signal));
     }
 
-    /** Reads the opened node. A field selector needs no other right than the list does. */
-    async loadOpenNode() {
+    /** Reads the opened node at once, and then regularly until another is opened. */
+    restartOpenNode() {
         const open = this.#state.openNode;
-        if (!open) {
+        this.#openNode.abort();
+        this.#openNode = new AbortController();
+        if (!open || document.hidden) {
             return;
         }
-        const selector = encodeURIComponent(`metadata.name=${open.name}`);
-        const path = `${NODES}&resourceVersion=0&fieldSelector=${selector}`;
-        try {
-            for await (const list of this.#read(path, this.#all.signal, 10)) {
-                open.object = list?.items[0] ?? open.object;
-            }
-            open.failure = open.object ? null : { status: 404, message: "the node was deleted" };
-        } catch (error) {
-            open.failure = failureOf(error);
-        }
-        this.#listener.changed();
+        const both = AbortSignal.any([this.#all.signal, this.#openNode.signal]);
+        const explain = `/trireme/v1/explain/nodes/${encodeURIComponent(open.name)}`;
+        this.#follow(open.object, both, (signal) => this.#pollNode(open.name, signal));
+        this.#follow(open.loss, both, (signal) => this.#poll(explain, signal));
     }
 
-    /** It takes the scheduler's time, so it is read only when a node is opened. */
-    async loadNodeLoss() {
-        const open = this.#state.openNode;
-        if (!open) {
-            return;
-        }
-        const path = `/trireme/v1/explain/nodes/${encodeURIComponent(open.name)}`;
-        try {
-            for await (const loss of this.#read(path, this.#all.signal, 45)) {
-                open.loss = loss ?? open.loss;
+    /**
+     * A field selector needs no other right than the list does.
+     * @param {string} name
+     * @param {AbortSignal} signal
+     */
+    async *#pollNode(name, signal) {
+        const selector = encodeURIComponent(`metadata.name=${name}`);
+        const path = `${NODES}&resourceVersion=0&fieldSelector=${selector}`;
+        for await (const list of this.#poll(path, signal)) {
+            if (!list.items?.length) {
+                throw new ApiError(404, "the node was deleted");
             }
-        } catch (error) {
-            open.lossFailure = failureOf(error);
+            yield list.items[0];
         }
-        this.#listener.changed();
+    }
+
+    /**
+     * @param {string} path
+     * @param {AbortSignal} signal
+     */
+    async *#poll(path, signal) {
+        while (!signal.aborted) {
+            for await (const value of this.#read(path, signal, 45)) {
+                if (value) {
+                    yield value;
+                }
+            }
+            await sleep(POLL_MILLIS);
+        }
     }
 
     /**
@@ -133,8 +147,7 @@ export class Session {
             }
             const lasted = pageTime() - started > RETRY_MILLIS.max;
             pause = lasted ? RETRY_MILLIS.first : Math.min(2 * pause, RETRY_MILLIS.max);
-            const wait = feed.failure?.status === 403 ? RETRY_MILLIS.forbidden : pause;
-            await new Promise((resolve) => setTimeout(resolve, wait));
+            await sleep(isDenied(feed.failure) ? RETRY_MILLIS.denied : pause);
         }
     }
 
@@ -212,12 +225,25 @@ export class Session {
                     nodes.set(row.name, row);
                 }
                 if (row.name === this.#state.openNode?.name) {
-                    this.loadOpenNode();
+                    this.restartOpenNode();
                 }
             }
             yield nodes;
         }
     }
+}
+
+/** @param {number} millis */
+function sleep(millis) {
+    return new Promise((resolve) => setTimeout(resolve, millis));
+}
+
+/**
+ * Whether the data is forbidden or gone, so that its last value must not be shown.
+ * @param {Failure | null} failure
+ */
+function isDenied(failure) {
+    return failure?.status === 403 || failure?.status === 404;
 }
 
 /**
@@ -226,7 +252,7 @@ export class Session {
  */
 function fail(feed, error) {
     feed.failure = failureOf(error);
-    if (feed.failure.status === 403) {
+    if (isDenied(feed.failure)) {
         feed.value = null;
     }
 }

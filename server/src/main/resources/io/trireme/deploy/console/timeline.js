@@ -92,7 +92,7 @@ export function timeline({ events, timelineSeconds }, snapshot, time) {
         snapshot && lanes(events.value ?? [], snapshot, timelineSeconds),
         events.value
             ? eventList(events.value, snapshot?.now ?? Date.now())
-            : placeholder(events.failure, "get /trireme/v1/events (ClusterRole trireme:operator)"),
+            : placeholder(events.failure, "get /trireme/v1/events"),
     );
 }
 

@@ -36,7 +36,9 @@ final class ConsolePageTest {
 
     @Test
     void thePageNamesEveryScriptSoThatAllLoadAtOnce() throws IOException {
-        String html = Files.readString(FILES.resolve("index.html"));
+        String html =
+                Files.readString(FILES.resolve("index.html"))
+                        + Files.readString(FILES.resolve("manual.html")).replace("../", "");
         try (var scripts = Files.newDirectoryStream(FILES, "*.js")) {
             for (Path script : scripts) {
                 assertTrue(html.contains("\"" + script.getFileName() + '"'), script::toString);
@@ -45,9 +47,29 @@ final class ConsolePageTest {
     }
 
     @Test
+    void everyRunbookIsServedAsAPageAndAsText() throws IOException {
+        byte[] viewer = Files.readAllBytes(FILES.resolve("manual.html"));
+        for (String name : List.of("alerts", "recovery", "status", "troubleshooting")) {
+            String path = "/trireme/console/runbooks/" + name;
+
+            assertArrayEquals(viewer, page.find("GET", path).orElseThrow().body(), path);
+            assertArrayEquals(
+                    Files.readAllBytes(Path.of("../docs/runbooks", name + ".md")),
+                    page.find("GET", path + ".md").orElseThrow().body(),
+                    path);
+        }
+    }
+
+    @Test
     void nothingElseOfTheClassPathIsServed() {
         for (String name :
-                List.of("ConsolePage.class", "../trireme-openapi.json", "/logback.xml", "no.js")) {
+                List.of(
+                        "ConsolePage.class",
+                        "../trireme-openapi.json",
+                        "/logback.xml",
+                        "no.js",
+                        "runbooks/none",
+                        "runbooks/../runbooks/status.md")) {
             assertEquals(404, page.find("GET", "/trireme/console/" + name).orElseThrow().status());
         }
     }
