@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -37,9 +38,29 @@ public final class Derived<T> implements AutoCloseable {
      */
     public static <T> Derived<T> from(
             ObjectReader objects, List<GroupResource> resources, Supplier<T> maker) {
+        return from(objects, resources, (_, _) -> {}, maker);
+    }
+
+    /**
+     * For a maker that updates its previous result.
+     *
+     * @param listener learns of each change before the maker runs, as in {@link
+     *     ObjectReader#onObjectChange}
+     */
+    public static <T> Derived<T> from(
+            ObjectReader objects,
+            List<GroupResource> resources,
+            BiConsumer<GroupResource, Optional<String>> listener,
+            Supplier<T> maker) {
         var derived = new Derived<T>(maker);
         for (var resource : resources) {
-            derived.subscriptions.add(objects.onChange(resource, derived.changes::incrementAndGet));
+            derived.subscriptions.add(
+                    objects.onObjectChange(
+                            resource,
+                            path -> {
+                                listener.accept(resource, path);
+                                derived.changes.incrementAndGet();
+                            }));
         }
         return derived;
     }

@@ -6,6 +6,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Reads stored objects from this server's watch caches, which is not linearizable. The returned
@@ -62,4 +63,15 @@ public interface ObjectReader {
      * call and read the changes later. It is not called for the existing state.
      */
     AutoCloseable onChange(GroupResource resource, Runnable listener);
+
+    /**
+     * As {@link #onChange}, for each changed object.
+     *
+     * @param listener gets {@code namespace/name}, or the name of a cluster-scoped object; empty if
+     *     any object may have changed
+     */
+    default AutoCloseable onObjectChange(
+            GroupResource resource, Consumer<Optional<String>> listener) {
+        return onChange(resource, () -> listener.accept(Optional.empty()));
+    }
 }

@@ -1,6 +1,5 @@
 package io.trireme.apiserver.rbac;
 
-import io.trireme.api.selector.LabelSelector;
 import io.trireme.apiserver.User;
 
 import tools.jackson.databind.JsonNode;
@@ -8,29 +7,38 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * An immutable snapshot of all roles and bindings, indexed by subject.
- *
- * <p>A ClusterRole with an aggregation rule has its stored rules and those of the roles that it
- * selects. In Kubernetes a controller writes them into the object; here they apply immediately.
+ * All roles and bindings, indexed by subject and namespace. One thread at a time changes them, at a
+ * cost that depends only on the changed objects. Any thread decides, and sees each object as it was
+ * either before or after its change.
  */
 public final class RbacPolicy {
     private static final String SERVICE_ACCOUNT_PREFIX = "system:serviceaccount:";
 
+    /** The order of evaluation: ClusterRoleBindings first, then by name. */
+    private static final Comparator<Grant> ORDER =
+            Comparator.comparing(Grant::namespace)
+                    .thenComparing(Grant::name)
+                    .thenComparingInt(Grant::place);
+
     /**
-     * A binding.
+     * A subject of a binding.
      *
-     * @param order the evaluation order: ClusterRoleBindings first, then by name
      * @param namespace empty for a ClusterRoleBinding
+     * @param place among the binding's subjects
      * @param subject as messages show it
      */
-    private record Grant(int order, String namespace, String name, RoleRef role, String subject) {
+    private record Grant(String namespace, String name, int place, RoleRef role, String subject) {
         String describe() {
             String binding =
                     namespace.isEmpty()
@@ -45,72 +53,90 @@ public final class RbacPolicy {
     /** The rules that apply to a user, and an error that names any missing roles. */
     public record Rules(List<PolicyRule> rules, String error) {}
 
-    private final Map<String, List<PolicyRule>> clusterRoles = new HashMap<>();
-    private final Map<String, List<PolicyRule>> roles = new HashMap<>();
-    private final Map<String, List<Grant>> grants = new HashMap<>();
-    private int orderNext;
+    /** A user or group in a namespace, which is empty for ClusterRoleBindings. */
+    private record Holder(String subject, String namespace) {}
 
-    /** Each list as stored, in key order. */
+    private final ClusterRoles clusterRoles = new ClusterRoles();
+    private final Map<String, List<PolicyRule>> roles = new ConcurrentHashMap<>();
+
+    /** Each holder's grants, by the name of their binding. */
+    private final Map<Holder, Map<String, Grant>> grants = new ConcurrentHashMap<>();
+
+    /** By the path of a binding. Only the changing thread uses it. */
+    private final Map<String, Set<Holder>> holders = new HashMap<>();
+
     public RbacPolicy(
             List<ObjectNode> clusterRoles,
             List<ObjectNode> roles,
             List<ObjectNode> clusterRoleBindings,
             List<ObjectNode> roleBindings) {
-        for (var role : clusterRoles) {
-            this.clusterRoles.put(nameOf(role), effectiveRules(role, clusterRoles));
-        }
-        for (var role : roles) {
-            this.roles.put(namespaceOf(role) + "/" + nameOf(role), rulesOf(role));
-        }
-        clusterRoleBindings.forEach(this::addBinding);
-        roleBindings.forEach(this::addBinding);
+        updateClusterRoles(byPath(clusterRoles));
+        updateRoles(byPath(roles));
+        updateBindings(byPath(clusterRoleBindings));
+        updateBindings(byPath(roleBindings));
     }
 
-    private static String nameOf(JsonNode object) {
-        return object.path("metadata").path("name").asString("");
-    }
-
-    private static String namespaceOf(JsonNode object) {
-        return object.path("metadata").path("namespace").asString("");
+    private static Map<String, Optional<ObjectNode>> byPath(List<ObjectNode> objects) {
+        var byPath = new TreeMap<String, Optional<ObjectNode>>();
+        for (var object : objects) {
+            String namespace = object.at("/metadata/namespace").asString("");
+            String name = object.at("/metadata/name").asString("");
+            byPath.put(namespace.isEmpty() ? name : namespace + "/" + name, Optional.of(object));
+        }
+        return byPath;
     }
 
     static List<PolicyRule> rulesOf(JsonNode role) {
         return role.path("rules").valueStream().map(PolicyRule::of).toList();
     }
 
-    private static List<PolicyRule> effectiveRules(ObjectNode role, List<ObjectNode> all) {
-        var rules = new ArrayList<>(rulesOf(role));
-        collectAggregated(role, all, rules, new ArrayList<>(List.of(nameOf(role))));
-        return rules.stream().distinct().toList();
+    /**
+     * @param changes by name; empty for a deleted object
+     */
+    void updateClusterRoles(Map<String, Optional<ObjectNode>> changes) {
+        clusterRoles.update(changes);
     }
 
-    /** Resolves aggregation rules transitively (admin includes edit). */
-    private static void collectAggregated(
-            ObjectNode role, List<ObjectNode> all, List<PolicyRule> into, List<String> seen) {
-        for (var selector : role.path("aggregationRule").path("clusterRoleSelectors")) {
-            for (var candidate : all) {
-                if (selects(selector, candidate) && !seen.contains(nameOf(candidate))) {
-                    seen.add(nameOf(candidate));
-                    into.addAll(rulesOf(candidate));
-                    collectAggregated(candidate, all, into, seen);
-                }
+    /**
+     * @param changes by {@code namespace/name}; empty for a deleted object
+     */
+    void updateRoles(Map<String, Optional<ObjectNode>> changes) {
+        changes.forEach(
+                (path, role) ->
+                        roles.compute(path, (_, _) -> role.map(RbacPolicy::rulesOf).orElse(null)));
+    }
+
+    /**
+     * @param changes by {@code namespace/name}, or by the name of a ClusterRoleBinding; empty for a
+     *     deleted object
+     */
+    void updateBindings(Map<String, Optional<ObjectNode>> changes) {
+        changes.forEach(this::updateBinding);
+    }
+
+    /** Adds before it removes, so that a subject who stays is never denied in between. */
+    private void updateBinding(String path, Optional<ObjectNode> binding) {
+        String name = path.substring(path.indexOf('/') + 1);
+        var given = binding.map(RbacPolicy::grantsOf).orElse(Map.of());
+        given.forEach(
+                (holder, grant) ->
+                        grants.computeIfAbsent(holder, _ -> new ConcurrentHashMap<>(2))
+                                .put(name, grant));
+        for (var holder : holders.getOrDefault(path, Set.of())) {
+            if (!given.containsKey(holder)) {
+                grants.get(holder).remove(name);
+                grants.remove(holder, Map.of());
             }
         }
+        holders.compute(path, (_, _) -> given.isEmpty() ? null : Set.copyOf(given.keySet()));
     }
 
-    private static boolean selects(JsonNode selector, JsonNode role) {
-        var labels = new TreeMap<String, String>();
-        role.path("metadata")
-                .path("labels")
-                .propertyStream()
-                .forEach(one -> labels.put(one.getKey(), one.getValue().asString("")));
-        return LabelSelector.of(selector).matches(labels);
-    }
-
-    private void addBinding(JsonNode binding) {
+    private static Map<Holder, Grant> grantsOf(JsonNode binding) {
         var ref = binding.path("roleRef");
         var role = new RoleRef(ref.path("kind").asString(""), ref.path("name").asString(""));
-        String namespace = namespaceOf(binding);
+        String namespace = binding.at("/metadata/namespace").asString("");
+        String bindingName = binding.at("/metadata/name").asString("");
+        var given = new HashMap<Holder, Grant>();
         for (var subject : binding.path("subjects")) {
             String kind = subject.path("kind").asString("");
             String name = subject.path("name").asString("");
@@ -124,15 +150,16 @@ public final class RbacPolicy {
                                 userKey(SERVICE_ACCOUNT_PREFIX + home + ":" + name);
                         case String _ -> "";
                     };
-            grants.computeIfAbsent(key, _ -> new ArrayList<>())
-                    .add(
-                            new Grant(
-                                    orderNext++,
-                                    namespace,
-                                    nameOf(binding),
-                                    role,
-                                    kind + " \"" + shown + "\""));
+            given.putIfAbsent(
+                    new Holder(key, namespace),
+                    new Grant(
+                            namespace,
+                            bindingName,
+                            given.size(),
+                            role,
+                            kind + " \"" + shown + "\""));
         }
+        return given;
     }
 
     private static String userKey(String name) {
@@ -171,24 +198,22 @@ public final class RbacPolicy {
 
     /** The rules of a role, if it exists. */
     Optional<List<PolicyRule>> findRules(String roleKind, String namespace, String name) {
-        return Optional.ofNullable(
-                roleKind.equals("ClusterRole")
-                        ? clusterRoles.get(name)
-                        : roles.get(namespace + "/" + name));
+        return roleKind.equals("ClusterRole")
+                ? clusterRoles.findRules(name)
+                : Optional.ofNullable(roles.get(namespace + "/" + name));
     }
 
     private Collection<Grant> grantsOf(User user, String namespace) {
-        var found = new TreeMap<Integer, Grant>();
+        var found = new TreeSet<>(ORDER);
         collect(userKey(user.name()), namespace, found);
         user.groups().forEach(group -> collect(groupKey(group), namespace, found));
-        return found.values();
+        return found;
     }
 
-    private void collect(String key, String namespace, Map<Integer, Grant> into) {
-        for (var grant : grants.getOrDefault(key, List.of())) {
-            if (grant.namespace.isEmpty() || grant.namespace.equals(namespace)) {
-                into.put(grant.order, grant);
-            }
+    private void collect(String subject, String namespace, Set<Grant> into) {
+        into.addAll(grants.getOrDefault(new Holder(subject, ""), Map.of()).values());
+        if (!namespace.isEmpty()) {
+            into.addAll(grants.getOrDefault(new Holder(subject, namespace), Map.of()).values());
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Reads trees out of the caches. */
 record CacheReader(Map<GroupResource, WatchCache> caches, ParsedObjects parsed)
@@ -72,6 +73,12 @@ record CacheReader(Map<GroupResource, WatchCache> caches, ParsedObjects parsed)
     @Override
     public AutoCloseable onChange(GroupResource resource, Runnable listener) {
         return cache(resource).onChange(listener);
+    }
+
+    @Override
+    public AutoCloseable onObjectChange(
+            GroupResource resource, Consumer<Optional<String>> listener) {
+        return cache(resource).onObjectChange(listener);
     }
 
     private WatchCache cache(GroupResource resource) {

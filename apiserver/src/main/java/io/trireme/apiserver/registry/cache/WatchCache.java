@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -29,6 +30,8 @@ public final class WatchCache {
     private final Object lock = new Object();
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+
+    private final List<Consumer<Optional<String>>> objectListeners = new CopyOnWriteArrayList<>();
 
     private final List<GroupListener> groupListeners = new CopyOnWriteArrayList<>();
 
@@ -106,6 +109,12 @@ public final class WatchCache {
     public AutoCloseable onChange(Runnable action) {
         listeners.add(action);
         return () -> listeners.remove(action);
+    }
+
+    /** As {@link #onChange}, with the path of each changed object; empty after a reload. */
+    public AutoCloseable onObjectChange(Consumer<Optional<String>> listener) {
+        objectListeners.add(listener);
+        return () -> objectListeners.remove(listener);
     }
 
     /** Is called on the feed's thread after the snapshot has changed, and must be short. */
@@ -279,6 +288,9 @@ public final class WatchCache {
                 });
         groupListeners.forEach(listener -> changedGroups.forEach(listener::changed));
         changedGroups.clear();
+        for (var listener : objectListeners) {
+            changes.forEach(change -> listener.accept(Optional.of(change.path())));
+        }
         listeners.forEach(Runnable::run);
     }
 
@@ -387,6 +399,7 @@ public final class WatchCache {
                     waiters.wakeAll(lost);
                 });
         groupListeners.forEach(GroupListener::reloaded);
+        objectListeners.forEach(listener -> listener.accept(Optional.empty()));
         listeners.forEach(Runnable::run);
     }
 
