@@ -10,6 +10,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.codahale.metrics.Counter;
+
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.Event;
@@ -286,5 +288,41 @@ class DeletionControllersTest {
 
     private long passes() {
         return shop.calls("GET", "/api/v1/namespaces/shop");
+    }
+
+    @Test
+    void foregroundDeletionQueuesEachDependentOnlyAFewTimes() throws InterruptedException {
+        int count = 200;
+        cluster.server.add(namespace("shop"));
+        ConfigMap owner = cluster.server.add(configMap("owner", List.of()));
+        for (int i = 0; i < count; i++) {
+            cluster.server.add(owned(configMap("c" + i, List.of("example.com/hold")), owner, true));
+        }
+        try (var collector = new RunningCollector(cluster, System::nanoTime)) {
+            shop.finalizeAndDelete("owner", "foregroundDeletion");
+            eventually(
+                    () ->
+                            assertTrue(
+                                    cluster.server.stored(ConfigMap.class).stream()
+                                            .allMatch(
+                                                    one ->
+                                                            one.getMetadata().getDeletionTimestamp()
+                                                                    != null)));
+            var adds =
+                    collector
+                            .metrics
+                            .getCounters((name, _) -> name.startsWith("workqueue_adds_total"))
+                            .values();
+            long before = adds.stream().mapToLong(Counter::getCount).sum();
+
+            for (int i = 0; i < count; i++) {
+                assertTrue(cluster.find(ConfigMap.class, "owner").isPresent());
+                shop.release("c" + i);
+            }
+
+            eventually(() -> assertEquals(List.of(), cluster.server.stored(ConfigMap.class)));
+            long queued = adds.stream().mapToLong(Counter::getCount).sum() - before;
+            assertTrue(queued > 0 && queued < 5 * count, queued + " items");
+        }
     }
 }

@@ -16,6 +16,7 @@ import java.util.function.LongSupplier;
 /** A garbage collector that leads, with no other controller beside it. */
 final class RunningCollector implements AutoCloseable {
     final MetadataCaches caches;
+    final MetricRegistry metrics = new MetricRegistry();
 
     private final SharedInformers whole;
     private final ApiEventRecorder events;
@@ -26,7 +27,6 @@ final class RunningCollector implements AutoCloseable {
      * @param nanoTime by which the caches count
      */
     RunningCollector(FakeCluster cluster, LongSupplier nanoTime) {
-        var metrics = new MetricRegistry();
         var random = new Random(1);
         whole = new SharedInformers(cluster.client, random, metrics);
         caches = new MetadataCaches(cluster.client, whole, random, metrics, nanoTime);

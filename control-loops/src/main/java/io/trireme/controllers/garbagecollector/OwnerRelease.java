@@ -2,6 +2,7 @@ package io.trireme.controllers.garbagecollector;
 
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.trireme.api.cache.LruMaps;
 import io.trireme.api.pod.Timestamps;
 import io.trireme.client.queue.WorkQueue;
 import io.trireme.controllers.cache.MetadataCaches;
@@ -14,6 +15,7 @@ import io.trireme.controllers.workload.SlowStart;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
@@ -29,6 +31,12 @@ final class OwnerRelease {
     private final MetadataWrites writes;
     private final Timelines<String> timelines;
     private final DependentSearch search;
+
+    /**
+     * For the uid of a waiting owner, that of one blocking dependent. Every dependent that goes
+     * wakes the owner, which lists them all only when this one has gone.
+     */
+    private final Map<String, String> blockers = LruMaps.atMost(OwnerLookup.ABSENT_MAX);
 
     OwnerRelease(
             WorkQueue<GcKey> queue, MetadataCaches caches, MetadataWrites writes, LeaderTerm term) {
@@ -46,11 +54,24 @@ final class OwnerRelease {
      * @return when to look again, if nothing will wake this owner
      */
     Optional<Duration> afterDependents(GcKey key, ObjectMeta owner) throws InterruptedException {
-        List<Cached> cached = caches.dependents(key.uid());
-        if (cached.stream().anyMatch(one -> blocks(one, key.uid()))) {
-            cached.forEach(one -> queue.add(GcKey.of(one)));
+        if (Optional.ofNullable(blockers.get(key.uid()))
+                .flatMap(caches::findUid)
+                .filter(one -> blocks(one, key.uid()))
+                .isPresent()) {
             return Optional.empty();
         }
+        List<Cached> cached = caches.dependents(key.uid());
+        List<Cached> blocking = cached.stream().filter(one -> blocks(one, key.uid())).toList();
+        if (!blocking.isEmpty()) {
+            // Waiting for the middle one halves the list if they go in order, from either end.
+            blockers.put(
+                    key.uid(), blocking.get(blocking.size() / 2).object().getMetadata().getUid());
+            cached.stream()
+                    .filter(one -> one.object().getMetadata().getDeletionTimestamp() == null)
+                    .forEach(one -> queue.add(GcKey.of(one)));
+            return Optional.empty();
+        }
+        blockers.remove(key.uid());
         Optional<OwnedObjects> owned = search.find(key, owner);
         if (owned.isEmpty()
                 || owned.get().objects().stream().anyMatch(one -> blocks(one, key.uid()))) {
