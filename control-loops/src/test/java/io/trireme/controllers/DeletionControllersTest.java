@@ -322,7 +322,7 @@ class DeletionControllersTest {
 
             eventually(() -> assertEquals(List.of(), cluster.server.stored(ConfigMap.class)));
             long queued = adds.stream().mapToLong(Counter::getCount).sum() - before;
-            assertTrue(queued > 0 && queued < 5 * count, queued + " items");
+            assertTrue(queued > 0 && queued < 5L * count, queued + " items");
         }
     }
 }

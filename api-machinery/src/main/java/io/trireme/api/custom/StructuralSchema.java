@@ -54,7 +54,10 @@ public final class StructuralSchema implements Schema {
                 properties(declaration, wholeObject || embedded),
                 additionalProperties(declaration),
                 child(declaration.path("items")),
-                Collections.unmodifiableSet(new TreeSet<>(texts(declaration.path("required")))));
+                declaration.has("required")
+                        ? Collections.unmodifiableSet(
+                                new TreeSet<>(texts(declaration.path("required"))))
+                        : Set.of());
     }
 
     /**

@@ -22,6 +22,8 @@ enum HeapCost {
     EVENT,
     SECRET,
     CONFIG_MAP,
+    /** CustomResourceDefinitions: their first use parses the schemas and compiles the rules. */
+    DEFINITION,
     DECODED;
 
     private static final int ENTRY_BYTES = 512;
@@ -46,6 +48,7 @@ enum HeapCost {
             case "events" -> EVENT;
             case "secrets" -> SECRET;
             case "configmaps" -> CONFIG_MAP;
+            case "customresourcedefinitions" -> DEFINITION;
             default -> DECODED;
         };
     }
@@ -75,11 +78,12 @@ enum HeapCost {
                     case METADATA, EVENT -> false;
                     case SECRET -> DECODED_SECRET_TYPES.contains(fields.getOrDefault("type", ""));
                     case CONFIG_MAP -> DECODED_CONFIG_MAP.equals(name);
-                    case DECODED -> true;
+                    case DECODED, DEFINITION -> true;
                 };
         if (decoded) {
             // No reader keeps the managed fields.
-            return entry + decodedBytes(WithoutManagedFields.ofObject(json));
+            byte[] kept = WithoutManagedFields.ofObject(json);
+            return entry + (this == DEFINITION ? DefinitionCost.bytes(kept) : decodedBytes(kept));
         }
         return this == EVENT ? entry : entry + labels + metadataBytes(metadata);
     }
