@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * A set of paths: at each step the elements that are in it, and what lies below. A path and its
  * prefix are two members. Immutable to others; only its builder inside this package inserts.
  */
-final class FieldSet {
+public final class FieldSet {
     private static final String SELF = ".";
 
     private final TreeSet<PathElement> members = new TreeSet<>();
@@ -27,7 +27,7 @@ final class FieldSet {
      *
      * @throws IllegalArgumentException if it is malformed
      */
-    static FieldSet parse(JsonNode fields) {
+    public static FieldSet parse(JsonNode fields) {
         if (!fields.isObject()) {
             throw new IllegalArgumentException("fieldsV1 must be an object");
         }
@@ -46,7 +46,7 @@ final class FieldSet {
         return set;
     }
 
-    ObjectNode toJson() {
+    public ObjectNode toJson() {
         return toJson(JsonMapper.shared().createObjectNode());
     }
 
@@ -77,7 +77,7 @@ final class FieldSet {
         at.members.add(path.getLast());
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return members.isEmpty() && children.isEmpty();
     }
 
@@ -89,7 +89,7 @@ final class FieldSet {
         return Optional.ofNullable(children.get(element));
     }
 
-    FieldSet union(FieldSet other) {
+    public FieldSet union(FieldSet other) {
         if (isEmpty()) {
             return other;
         }
@@ -118,7 +118,7 @@ final class FieldSet {
     }
 
     /** What is here and not there; a member there does not take away what lies below it here. */
-    FieldSet difference(FieldSet other) {
+    public FieldSet difference(FieldSet other) {
         var result = new FieldSet();
         for (var member : members) {
             if (!other.members.contains(member)) {

@@ -55,8 +55,14 @@ final class Applier {
 
     /**
      * @param content the digest of the live object without its status
+     * @param taken the {@link TakenFields} since the manifest changed
      */
-    private record Seen(String manifest, String resourceVersion, String content, Health health) {}
+    private record Seen(
+            String manifest,
+            String resourceVersion,
+            String content,
+            Health health,
+            Set<String> taken) {}
 
     Applier(Ownership ownership, DynamicClient client, ObjectReader reader) {
         this.ownership = ownership;
@@ -82,19 +88,36 @@ final class Applier {
         }
         boolean unchanged =
                 last.isPresent() && found.map(Applier::content).equals(last.map(Seen::content));
-        JsonNode live =
-                unchanged ? found.orElseThrow() : apply(target, found.filter(_ -> !appliedBefore));
+        Set<String> taken = last.map(Seen::taken).orElse(Set.of());
+        JsonNode live;
+        if (unchanged) {
+            live = found.orElseThrow();
+        } else {
+            ObjectNode body = ownership.mark(manifest, object);
+            if (found.isPresent()) {
+                taken = TakenFields.leave(ownership, object, found.get(), body, taken);
+                takeOverFields(target, found.get());
+            }
+            live = apply(target, body, found.filter(_ -> !appliedBefore));
+        }
         Health health = Health.of(object, live);
         String version = live.at("/metadata/resourceVersion").asString("");
-        seen.put(object, new Seen(manifest.digest(), version, content(live), health));
+        seen.put(object, new Seen(manifest.digest(), version, content(live), health, taken));
         return new Causes(reader).explain(object, live, health);
+    }
+
+    private void takeOverFields(Target target, JsonNode live) throws InterruptedException {
+        var planned = EarlierManagers.plan(ownership, target.object(), live);
+        if (planned.isPresent()) {
+            client.setManagedFields(target.resource(), target.object(), live, planned.get());
+        }
     }
 
     /**
      * @param outdated the live object, if it is from another manifest
      */
-    private JsonNode apply(Target target, Optional<JsonNode> outdated) throws InterruptedException {
-        ObjectNode body = ownership.mark(target.manifest(), target.object());
+    private JsonNode apply(Target target, ObjectNode body, Optional<JsonNode> outdated)
+            throws InterruptedException {
         try {
             return send(target, body);
         } catch (ApiClientException e) {

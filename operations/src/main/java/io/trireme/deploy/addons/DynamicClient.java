@@ -138,6 +138,16 @@ final class DynamicClient {
                 send("PATCH", resource.path(object) + query, "application/apply-patch+yaml", body));
     }
 
+    /** Fails with a conflict if the object has changed since it was read. */
+    void setManagedFields(Resource resource, ObjectRef object, JsonNode live, JsonNode entries)
+            throws InterruptedException {
+        ObjectNode patch = JsonNodeFactory.instance.objectNode();
+        patch.putObject("metadata")
+                .set("resourceVersion", live.at("/metadata/resourceVersion"))
+                .set("managedFields", entries);
+        var _ = parse(send("PATCH", resource.path(object), "application/merge-patch+json", patch));
+    }
+
     /** Deletes an object only if it is still as it was read. Its dependents follow. */
     void delete(Resource resource, ObjectRef object, JsonNode live) throws InterruptedException {
         delete(resource, object, live, "Background");

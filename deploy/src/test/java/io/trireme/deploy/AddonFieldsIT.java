@@ -1,0 +1,130 @@
+package io.trireme.deploy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** Add-ons of plain manifests beside other managers of their objects' fields. */
+final class AddonFieldsIT {
+    private static final String MAPS = "/api/v1/namespaces/default/configmaps";
+    private static final String SECRETS = "/api/v1/namespaces/default/secrets";
+    private static final String WEBHOOK =
+            "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations/mesh";
+
+    @TempDir private static Path directory;
+    private static final AddonCluster cluster = new AddonCluster();
+
+    @BeforeAll
+    static void start() throws IOException {
+        cluster.start(directory, 1);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void adoptedObjectLosesTheFieldsThatTheManifestDrops() throws Exception {
+        cluster.create(
+                MAPS + "?fieldManager=helm&",
+                "{metadata: {name: app}, data: {kept: a, later: b, old: c}}");
+        patch(MAPS + "/app", "controller", "{\"data\": {\"foreign\": \"d\"}}");
+        String manifest = "{apiVersion: v1, kind: ConfigMap, metadata: {name: app}, data: {%s}}";
+
+        add("app", manifest.formatted("kept: a, later: b"));
+        assertFalse(cluster.get(MAPS + "/app").path("data").has("old"));
+        add("app", manifest.formatted("kept: a"));
+
+        assertEquals(
+                "{\"foreign\":\"d\",\"kept\":\"a\"}",
+                cluster.get(MAPS + "/app").path("data").toString());
+    }
+
+    @Test
+    void adoptedSecretKeepsTheKeysThatNoManifestHad() throws Exception {
+        cluster.create(
+                SECRETS + "?fieldManager=kubectl-client-side-apply&",
+                "{metadata: {name: keys}, data: {password: YQ==, debug: Yg==}}");
+        String manifest = "{apiVersion: v1, kind: Secret, metadata: {name: keys}, data: {%s}}";
+
+        add("keys", manifest.formatted("debug: Yg=="));
+        add("keys", manifest.formatted(""));
+
+        assertEquals(
+                "{\"password\":\"YQ==\"}", cluster.get(SECRETS + "/keys").path("data").toString());
+    }
+
+    @Test
+    void controllerKeepsItsFieldsAndKubectlDoesNot() throws Exception {
+        add(
+                "mesh",
+                """
+                apiVersion: admissionregistration.k8s.io/v1
+                kind: ValidatingWebhookConfiguration
+                metadata: {name: mesh, labels: {person: manifest, controller: manifest}}
+                webhooks:
+                  - name: mesh.example.com
+                    admissionReviewVersions: [v1]
+                    sideEffects: None
+                    failurePolicy: Ignore
+                    clientConfig: {service: {namespace: mesh, name: absent}, caBundle: b2xk}
+                """);
+        patch(
+                WEBHOOK,
+                "pilot",
+                """
+                {"metadata": {"labels": {"controller": "pilot"}}, "webhooks": [
+                 {"name": "mesh.example.com", "failurePolicy": "Fail", "clientConfig": {"caBundle": "bmV3"}}]}""");
+        changeByHandAndAwaitTheRepair();
+        assertEquals("manifest", field("/metadata/labels/controller"));
+        assertEquals(
+                "Fail bmV3",
+                field("/webhooks/0/failurePolicy")
+                        + " "
+                        + field("/webhooks/0/clientConfig/caBundle"));
+
+        patch(WEBHOOK, "pilot", "{\"metadata\": {\"labels\": {\"controller\": \"pilot\"}}}");
+        changeByHandAndAwaitTheRepair();
+
+        assertEquals("pilot", field("/metadata/labels/controller"));
+        assertEquals("Fail", field("/webhooks/0/failurePolicy"));
+    }
+
+    private static void changeByHandAndAwaitTheRepair() throws InterruptedException {
+        patch(WEBHOOK, "kubectl-edit", "{\"metadata\": {\"labels\": {\"person\": \"edited\"}}}");
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(2))
+                .until(() -> field("/metadata/labels/person").equals("manifest"));
+    }
+
+    private static String field(String pointer) throws InterruptedException {
+        return cluster.get(WEBHOOK).at(pointer).asString();
+    }
+
+    private static void patch(String path, String manager, String patch)
+            throws InterruptedException {
+        var call =
+                AddonCluster.call("PATCH", path + "?fieldManager=" + manager, patch)
+                        .withHeader("content-type", "application/strategic-merge-patch+json");
+        assertEquals(200, cluster.client().call(call).status());
+    }
+
+    private static void add(String name, String manifest) throws Exception {
+        cluster.addon(
+                0,
+                "add",
+                Files.writeString(directory.resolve(name + ".yaml"), manifest) + "",
+                "--yes");
+    }
+}

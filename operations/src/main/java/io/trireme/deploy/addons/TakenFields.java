@@ -1,0 +1,103 @@
+package io.trireme.deploy.addons;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * The fields of a manifest that controllers have changed in the live object. The add-on resets such
+ * a field once. If the controller changes it again, the add-on leaves it to the controller, because
+ * both would write for ever. Pure.
+ */
+final class TakenFields {
+    /** Resetting these even once would break a webhook, or let requests pass it. */
+    private static final Set<String> NEVER_RESET = Set.of("caBundle", "failurePolicy");
+
+    private static final Set<String> GROUPS_WITH_WEBHOOKS =
+            Set.of(
+                    "admissionregistration.k8s.io",
+                    "apiextensions.k8s.io",
+                    "apiregistration.k8s.io");
+
+    private final ObjectRef object;
+    private final Set<String> takenBefore;
+    private final SortedSet<String> taken = new TreeSet<>();
+
+    private TakenFields(ObjectRef object, Set<String> takenBefore) {
+        this.object = object;
+        this.takenBefore = takenBefore;
+    }
+
+    /**
+     * Copies the live values of the fields that are left to controllers into the body of an apply.
+     *
+     * @param takenBefore the result for the previous apply of the same manifest
+     * @return every field that a controller has taken, with its manager
+     */
+    static Set<String> leave(
+            Ownership ownership,
+            ObjectRef object,
+            JsonNode live,
+            ObjectNode body,
+            Set<String> takenBefore) {
+        var fields = new TakenFields(object, takenBefore);
+        fields.taken.addAll(takenBefore);
+        for (JsonNode entry : live.at("/metadata/managedFields")) {
+            String manager = EarlierManagers.manager(entry);
+            if (!EarlierManagers.isCommand(manager) && !manager.equals(ownership.fieldManager())) {
+                fields.visit(manager + " ", entry.path("fieldsV1"), live, body);
+            }
+        }
+        return fields.taken;
+    }
+
+    private void visit(String path, JsonNode owned, JsonNode live, JsonNode body) {
+        for (var child : owned.properties()) {
+            String key = child.getKey();
+            JsonNode actual = find(live, key).orElse(MissingNode.getInstance());
+            JsonNode wanted = find(body, key).orElse(actual);
+            if (actual.isMissingNode() || wanted.equals(actual)) {
+                continue;
+            }
+            if (!child.getValue().isEmpty()) {
+                visit(path + key, child.getValue(), actual, wanted);
+            } else if (key.startsWith("f:") && body instanceof ObjectNode parent) {
+                String name = key.substring(2);
+                taken.add(path + key);
+                if (takenBefore.contains(path + key)
+                        || (NEVER_RESET.contains(name)
+                                && GROUPS_WITH_WEBHOOKS.contains(object.group()))) {
+                    parent.set(name, actual);
+                }
+            }
+        }
+    }
+
+    /** The field or list item that a key of {@code fieldsV1} names. */
+    private static Optional<JsonNode> find(JsonNode parent, String key) {
+        if (key.startsWith("f:")) {
+            return parent.optional(key.substring(2));
+        }
+        if (!key.startsWith("k:")) {
+            return Optional.empty();
+        }
+        // A manifest may omit a part of the key that has a default, such as a port's protocol.
+        JsonNode parts = JsonMapper.shared().readTree(key.substring(2));
+        return parent.valueStream()
+                .filter(
+                        item ->
+                                parts.propertyStream()
+                                        .allMatch(
+                                                part ->
+                                                        item.optional(part.getKey())
+                                                                .map(part.getValue()::equals)
+                                                                .orElse(true)))
+                .findFirst();
+    }
+}
