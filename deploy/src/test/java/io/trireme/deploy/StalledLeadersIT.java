@@ -14,6 +14,7 @@ import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.address.Membership;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.status.ClusterStatus;
+import io.trireme.deploy.status.Diagnosis;
 import io.trireme.deploy.status.StatusReader;
 import io.trireme.deploy.status.StatusTable;
 
@@ -86,7 +87,7 @@ final class StalledLeadersIT {
             send(api, "POST", "/api/v1/namespaces/default/pods", POD.formatted("single"));
             send(api, "POST", SETS, SET);
 
-            eventually().untilAsserted(() -> assertStalled(status.read()));
+            eventually().untilAsserted(() -> assertStalled(status.readWithAvailability()));
             String document = send(api, "GET", "/trireme/v1/cluster", "");
             assertTrue(document.contains("\"stalled\":\"replicaset-controller: "), document);
             assertTrue(
@@ -101,7 +102,15 @@ final class StalledLeadersIT {
             }
             // A change ends the controller's backoff.
             send(api, "PATCH", SETS + "/web", "{\"spec\":{\"replicas\":2}}");
-            eventually().until(status::read, ClusterStatus::isHealthy);
+            eventually()
+                    .until(
+                            () -> Diagnosis.of(status.readWithAvailability()).problemText(),
+                            text ->
+                                    text.lines()
+                                            .allMatch(
+                                                    line ->
+                                                            line.matches(
+                                                                    "node n is not Ready.*| +trireme .*")));
         }
     }
 
@@ -113,7 +122,7 @@ final class StalledLeadersIT {
                         "scheduler on .* is stalled: .* cannot .*")) {
             assertTrue(table.lines().anyMatch(line -> line.matches(expected)), table);
         }
-        assertFalse(status.isHealthy());
+        assertFalse(Diagnosis.of(status).isHealthy());
     }
 
     /** The first handshake with a starting server can exceed the connect timeout. */

@@ -188,7 +188,7 @@ public final class RunningCluster implements AutoCloseable {
     /** What {@code ./trireme status} says now; takes about a second. */
     public ClusterState status() throws IOException, InterruptedException {
         var result = trireme("status", "--output=json");
-        // 1 says that a server is not ready, which the answer tells better.
+        // 1 says that the cluster is not healthy, which the answer tells better.
         if (result.exit() > 1 || result.out().isEmpty()) {
             throw new AssertionError(result.describe());
         }

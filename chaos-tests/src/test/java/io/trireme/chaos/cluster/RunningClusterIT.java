@@ -42,7 +42,7 @@ final class RunningClusterIT {
                         status.awaitLine(line -> line.contains(" leader "), limit()).isPresent());
                 cluster.kill("server-1");
                 assertTrue(
-                        status.awaitLine(line -> line.contains("no process"), limit()).isPresent());
+                        status.awaitLine(line -> line.startsWith("Degraded"), limit()).isPresent());
             }
             assertTrue(cluster.status().server("server-1").pid().isEmpty());
             cluster.restart();

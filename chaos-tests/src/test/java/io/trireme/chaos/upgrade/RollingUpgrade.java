@@ -52,8 +52,13 @@ record RollingUpgrade(RunningCluster cluster, RunningCluster old, TriremeScript 
 
     private void replace(String server, RunningCluster build)
             throws IOException, InterruptedException {
-        await().atMost(LIMIT)
-                .untilAsserted(() -> cluster.trireme("upgrade check", server).requireSuccess());
+        // Servers of the first release give no advice.
+        if (versions().stream().allMatch(version -> version == 1)) {
+            cluster.awaitStatus(ClusterState::whole, LIMIT);
+        } else {
+            await().atMost(LIMIT)
+                    .untilAsserted(() -> cluster.trireme("upgrade check", server).requireSuccess());
+        }
         cluster.stop(server);
         build.restart();
     }

@@ -112,13 +112,8 @@ public record ArchiveStatus(
                 "the restore rehearsal of the off-site archive failed: ",
                 own.rehearsalProblem);
         Instant newest = own.newest.orElse(now);
-        Instant due = newest.plus(OFF_SITE_AGE_MAX).plusMillis(own.intervalMillis.orElse(0L));
-        if (own.problem.isEmpty() && due.isBefore(now)) {
-            problems.add(
-                    Problem.error(
-                            "off-site-behind",
-                            "the changes since " + newest + " are not off site",
-                            STATUS));
+        if (own.problem.isEmpty()) {
+            findBehind(own, now).ifPresent(problems::add);
         }
         if (findAge(newest, now).isEmpty()) {
             String message =
@@ -131,6 +126,19 @@ public record ArchiveStatus(
                 .map(time -> "the off-site archive has a gap that ends at " + time)
                 .ifPresent(text -> problems.add(Problem.warning("off-site-gap", text, LIST)));
         return problems;
+    }
+
+    /** An error if the upload after this one is overdue. */
+    static Optional<Problem> findBehind(OffSite last, Instant now) {
+        Duration limit = OFF_SITE_AGE_MAX.plusMillis(last.intervalMillis.orElse(0L));
+        return last.newest
+                .filter(newest -> newest.plus(limit).isBefore(now))
+                .map(
+                        newest ->
+                                Problem.error(
+                                        "off-site-behind",
+                                        "the changes since " + newest + " are not off site",
+                                        STATUS));
     }
 
     /** The age of a time from another clock; empty if one of the two clocks must be wrong. */

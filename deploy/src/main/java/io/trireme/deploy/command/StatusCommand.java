@@ -22,15 +22,14 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/** Shows the health; exit code 0 if the control plane works and all local nodes run, else 1. */
+/** Shows the health; the exit code is 0 only if the first line says "Healthy". */
 @Command(
         name = "status",
         description = {
             "Shows whether the cluster is healthy, what it survives, and its HA level.",
             "Each problem follows with a command that fixes it, and then the servers and leaders.",
             "Servers respond from memory, so this works without a quorum; the output then shows",
-            "how old the data is. Exits with 1 when a server is not ready or unhealthy, a",
-            "leader is stalled, or a process of a local cluster's real node is down."
+            "how old the data is. Exits with 0 if the first line begins with Healthy, and else with 1."
         },
         mixinStandardHelpOptions = true)
 public final class StatusCommand implements Callable<Integer> {
@@ -57,11 +56,10 @@ public final class StatusCommand implements Callable<Integer> {
                         !cluster.isRemote() && cluster.server().isEmpty()
                                 ? LocalStatus.nodes(cluster.local())
                                 : List.of();
-                print(status, nodes);
+                StatusFindings findings = findings(status);
+                print(findings, nodes);
                 if (!watch) {
-                    return status.isHealthy() && nodes.stream().allMatch(LocalNodeStatus::running)
-                            ? 0
-                            : 1;
+                    return findings.diagnosis().isHealthy() ? 0 : 1;
                 }
                 Thread.sleep(Duration.ofSeconds(1));
             }
@@ -81,10 +79,8 @@ public final class StatusCommand implements Callable<Integer> {
                         DEFAULT_TIMEOUT_MAX.toMillis()));
     }
 
-    private void print(ClusterStatus status, List<LocalNodeStatus> nodes)
-            throws IOException, InterruptedException {
+    private void print(StatusFindings findings, List<LocalNodeStatus> nodes) {
         Instant now = InstantSource.system().instant();
-        StatusFindings findings = findings(status);
         var out = spec.commandLine().getOut();
         if (output.isJson()) {
             out.println(

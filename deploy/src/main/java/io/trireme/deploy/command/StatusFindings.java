@@ -53,7 +53,9 @@ record StatusFindings(Diagnosis diagnosis, Optional<String> advice) {
         List<Problem> obstacles = machine.obstacles(status);
         Optional<String> advice =
                 RecoveryAdvice.find(status, Optional.of(server.name()), hint)
-                        .filter(_ -> obstacles.isEmpty());
+                        .filter(_ -> obstacles.isEmpty())
+                        // A quorum that only this machine cannot reach needs no recovery.
+                        .filter(_ -> status.hasQuorum() || !status.availability().hasQuorum());
         var problems = new ArrayList<>(obstacles);
         if (advice.isPresent() && installed) {
             new InstalledServices(MachineFiles.SYSTEM)
@@ -75,6 +77,6 @@ record StatusFindings(Diagnosis diagnosis, Optional<String> advice) {
     }
 
     private static Diagnosis diagnose(ClusterStatus status, List<Problem> more) {
-        return Diagnosis.of(status.withProblems(more), InstantSource.system().instant());
+        return Diagnosis.of(status).with(more);
     }
 }

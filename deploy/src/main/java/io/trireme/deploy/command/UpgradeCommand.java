@@ -1,12 +1,10 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.check.FailoverCheck;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.status.ClusterStatus;
 import io.trireme.deploy.status.ServerStatus;
-import io.trireme.deploy.status.StatusReader;
 import io.trireme.deploy.status.UpgradeCheck;
 import io.trireme.deploy.upgrade.Build;
 
@@ -21,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 
 /** The steps of a rolling upgrade. */
 @Command(
@@ -51,9 +48,9 @@ public final class UpgradeCommand extends CommandGroup {
             name = "check",
             description = {
                 "Says whether it is safe to stop a server now.",
-                "It is if the others are healthy, have caught up, have loaded their informers and",
-                "form a quorum, and no membership change or snapshot transfer is in progress. Exits",
-                "with 1 if it is not, or if that is unknown."
+                "It is if the other healthy servers form a quorum and have loaded their informers, and",
+                "no operation, membership change or snapshot transfer is in progress. Exits with 1 if",
+                "it is not, or if that is unknown."
             },
             mixinStandardHelpOptions = true)
     int check(
@@ -73,7 +70,7 @@ public final class UpgradeCommand extends CommandGroup {
                         .orElseThrow(() -> new ConfigException("name the server to check"));
         UpgradeCheck check;
         try (var reader = cluster.statusReader(timeout.orElse(TIMEOUT))) {
-            check = check(server, reader);
+            check = UpgradeCheck.of(server, reader.readWithAvailability());
         }
         var notes = new ArrayList<>(check.notes());
         if (check.safe()) {
@@ -93,22 +90,6 @@ public final class UpgradeCommand extends CommandGroup {
         }
         out().flush();
         return check.safe() ? 0 : 1;
-    }
-
-    private static UpgradeCheck check(String server, StatusReader reader)
-            throws IOException, InterruptedException {
-        ClusterStatus before = reader.read();
-        Optional<ServerStatus> leader = before.raftLeader();
-        if (leader.isEmpty()) {
-            return UpgradeCheck.withoutLeader(server, before);
-        }
-        SortedMap<String, Boolean> voters = reader.voters(leader.get());
-        if (!voters.containsKey(server)) {
-            throw new RejectedException(
-                    server + " is not a member; the members are " + voters.keySet());
-        }
-        long committed = leader.get().raft().orElseThrow().appliedIndex();
-        return UpgradeCheck.of(server, reader.read(), voters, committed);
     }
 
     @Command(

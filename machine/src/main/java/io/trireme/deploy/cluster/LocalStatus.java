@@ -65,16 +65,10 @@ public final class LocalStatus {
         return problems;
     }
 
-    /** Rewrites a problem's command for a local cluster, which has one machine and no systemd. */
+    /** Makes a problem's command name this cluster. */
     public static Problem adapt(Problem problem, LocalCluster cluster) {
-        String command = problem.command().replaceFirst("^sudo ", "");
-        if (problem.command().equals(Problem.SERVER_LOG)) {
-            command = "trireme logs " + problem.machine();
-        } else if (command.startsWith("systemctl ")) {
-            command = "trireme up";
-        }
         String sudo = cluster.layout().hasRealNodes() ? "sudo " : "";
-        return problem.withCommand(command)
+        return problem.inLocalCluster()
                 .withHint(arguments -> sudo + CommandHint.of(arguments, cluster.folder()));
     }
 

@@ -256,7 +256,6 @@ public final class CaRotation implements StatusSource, OperationKind, OperationL
     static Optional<Problem> findDifference(ServerReports servers) {
         var groups = new LinkedHashMap<String, String>();
         var digests = servers.read("/certificates/trust", String.class);
-        digests.keySet().retainAll(servers.reachable());
         digests.forEach(
                 (server, digest) ->
                         groups.merge(digest, server, (first, next) -> first + ", " + next));

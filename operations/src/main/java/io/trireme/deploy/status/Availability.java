@@ -1,7 +1,5 @@
 package io.trireme.deploy.status;
 
-import io.trireme.deploy.report.Problem;
-
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -9,46 +7,32 @@ import tools.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
- * The command's view of {@code /trireme/v1/cluster}, from a server of any release.
+ * The command's view of {@code /trireme/v1/cluster}, from this or the previous release.
  *
  * @param cluster a missing node if no server has sent it
- * @param problems those that the server has reported
+ * @param verdict the server's verdict in that document
+ * @param failure why a responding server has not sent it; otherwise empty
  */
-public record Availability(JsonNode cluster, List<Problem> problems) {
-    static Availability unknown(List<String> reasons) {
-        return new Availability(
-                MissingNode.getInstance(),
-                reasons.stream()
-                        .map(
-                                text ->
-                                        Problem.warning(
-                                                "status-unavailable", text, ServerProblems.RETRY))
-                        .toList());
+public record Availability(JsonNode cluster, Optional<ClusterVerdict> verdict, String failure) {
+    static final Availability NONE = unknown("");
+
+    static Availability unknown(String failure) {
+        return new Availability(MissingNode.getInstance(), Optional.empty(), failure);
     }
 
     static Availability of(JsonNode cluster) {
-        var problems = new ArrayList<Problem>();
-        cluster.path("problems")
-                .forEach(one -> problems.add(ReportExchange.fromTree(one, Problem.class)));
-        // Servers up to 0.3.0 send only texts, and none about nodes that are not Ready.
-        if (!cluster.has("problems")) {
-            int total = cluster.at("/nodes/total").asInt(0);
-            int ready = cluster.at("/nodes/ready").asInt(0);
-            if (ready < total) {
-                problems.add(NodeCounts.notReadyCount(total, ready));
-            }
-            cluster.path("warnings")
-                    .forEach(
-                            text ->
-                                    problems.add(
-                                            Problem.warning("unclassified", text.asString(), "")));
-        }
-        return new Availability(cluster, problems);
+        return new Availability(cluster, Optional.of(ClusterVerdict.read(cluster)), "");
+    }
+
+    Optional<ClusterFacts> facts() {
+        return verdict.map(_ -> ReportExchange.fromTree(cluster, ClusterFacts.class));
+    }
+
+    /** Whether the reporting server has a quorum. */
+    public boolean hasQuorum() {
+        return cluster.at("/quorum/available").asBoolean(false);
     }
 
     Optional<Integer> failuresTolerated() {
@@ -57,14 +41,6 @@ public record Availability(JsonNode cluster, List<Problem> problems) {
 
     Optional<Integer> level() {
         return findNumber("/level/reached");
-    }
-
-    int voters() {
-        return findNumber("/quorum/voters").orElse(0);
-    }
-
-    int healthyVoters() {
-        return findNumber("/quorum/healthy").orElse(0);
     }
 
     boolean isLearner(String server) {
@@ -88,30 +64,18 @@ public record Availability(JsonNode cluster, List<Problem> problems) {
                 .allMatch(one -> one.raft().isPresent() || lost.contains(one.name()));
     }
 
-    /** The reachable servers by their release. */
-    SortedMap<String, List<String>> releases() {
-        var releases = new TreeMap<String, List<String>>();
-        for (JsonNode server : cluster.path("servers")) {
-            if (server.path("reachable").asBoolean(false) && server.hasNonNull("release")) {
-                releases.computeIfAbsent(server.path("release").asString(), _ -> new ArrayList<>())
-                        .add(server.path("name").asString());
-            }
-        }
-        return releases;
-    }
-
-    boolean hasActiveOperation() {
+    private boolean hasActiveOperation() {
         return cluster.at("/operation/active").asBoolean(false);
     }
 
     boolean reports(String problemId) {
-        return problems.stream().anyMatch(problem -> problem.id().equals(problemId));
+        return verdict.stream()
+                .flatMap(one -> one.problems().stream())
+                .anyMatch(problem -> problem.id().equals(problemId));
     }
 
-    /** A server that sends no problems is too old to take its first backup at once. */
     boolean isFirstBackupPending() {
-        return cluster.has("problems")
-                && cluster.at("/backup/scheduled").asBoolean(false)
+        return cluster.at("/backup/scheduled").asBoolean(false)
                 && !cluster.path("backup").hasNonNull("last")
                 && !reports("backup-failed");
     }
@@ -140,9 +104,8 @@ public record Availability(JsonNode cluster, List<Problem> problems) {
             notes.add("operation in progress: " + cluster.at("/operation/text").asString(""));
         }
         next().ifPresent(notes::add);
-        if (level().orElse(0) == HaLevels.HIGHEST) {
-            notes.add(
-                    "This HA level holds only for clients that use a virtual IP or a load balancer, which status cannot check.");
+        if (cluster.at("/level/note").isString()) {
+            notes.add(cluster.at("/level/note").asString());
         }
         return notes;
     }
@@ -162,10 +125,5 @@ public record Availability(JsonNode cluster, List<Problem> problems) {
         if (cluster.path("operation").isObject()) {
             document.set("operation", cluster.path("operation"));
         }
-        problems.stream().map(Problem::text).forEach(document.putArray("warnings")::add);
-    }
-
-    Availability withProblems(List<Problem> more) {
-        return new Availability(cluster, Stream.concat(more.stream(), problems.stream()).toList());
     }
 }

@@ -59,13 +59,8 @@ public record Capacity(Supplier<Report> own) implements StatusSource {
                 .toList();
     }
 
-    /**
-     * The clients of an unreachable server have moved, so its last report would count them twice.
-     */
     private static List<Use> read(ServerReports servers, String field) {
-        var uses = servers.read("/capacity/" + field, Use.class);
-        uses.keySet().retainAll(servers.reachable());
-        return List.copyOf(uses.values());
+        return List.copyOf(servers.read("/capacity/" + field, Use.class).values());
     }
 
     /** Each server's use if only a quorum were left to share all clients. */

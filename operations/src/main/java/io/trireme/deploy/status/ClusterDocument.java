@@ -9,6 +9,7 @@ import io.trireme.store.StoreException;
 import io.trireme.store.StoreSpace;
 
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -26,6 +27,7 @@ import java.util.function.Function;
  * @param nodeLoss what level 5 needs of the workloads
  * @param elected when the Raft leader's term began, if that is known
  * @param apiUrls finds the API of a server that has not reported it
+ * @param local whether this is a local cluster
  */
 record ClusterDocument(
         ClusterView view,
@@ -34,7 +36,8 @@ record ClusterDocument(
         NodeCounts nodes,
         Optional<String> nodeLoss,
         Optional<Instant> elected,
-        Function<Member, Optional<String>> apiUrls) {
+        Function<Member, Optional<String>> apiUrls,
+        boolean local) {
     private static final String FIRST_RELEASE = "0.1.0";
 
     ObjectNode toJson(List<StatusSource> sources) {
@@ -50,7 +53,7 @@ record ClusterDocument(
                 .put("healthy", view.healthyVoters())
                 .put("failuresTolerated", view.failuresTolerated());
         ArrayNode servers = root.putArray("servers");
-        view.servers().forEach(server -> server(servers.addObject(), server));
+
         leaders(root.putArray("leaders"));
         root.putObject("store")
                 .put("usedBytes", space.inUseBytes())
@@ -63,14 +66,32 @@ record ClusterDocument(
                 .put("ready", nodes.ready())
                 .put("real", nodes.real());
         writes(root.putObject("writes"));
-        level(root.putObject("level"));
+        int level = level(root.putObject("level"));
         root.putNull("operation");
         var problems = new ArrayList<>(nodes.problems());
         problems.addAll(StoreProblems.of(view, space));
         problems.addAll(addFeatures(root, sources));
-        root.set("problems", ServerReports.JSON.valueToTree(problems));
-        problems.stream().map(Problem::text).forEach(root.putArray("warnings")::add);
+        Optional<String> operation = findRunning(root.path("operation"));
+        view.servers().forEach(server -> server(servers.addObject(), server, operation));
+        var facts = ReportExchange.fromTree(root, ClusterFacts.class);
+        root.set("stop", ReportExchange.toTree(StopSummary.of(facts)));
+        var verdict = ClusterVerdict.judge(facts, level, problems);
+        verdict.withProblems(
+                        verdict.problems().stream()
+                                .map(one -> local ? one.inLocalCluster() : one)
+                                .toList())
+                .putInto(root);
         return root;
+    }
+
+    /** A paused operation stops no server, and checks the quorum itself when it is resumed. */
+    private static Optional<String> findRunning(JsonNode operation) {
+        boolean idle =
+                operation.at("/progress/paused").asBoolean(false)
+                        && !operation.at("/progress/current/running").asBoolean(false);
+        return operation.path("active").asBoolean(false) && !idle
+                ? Optional.of(operation.path("summary").asString())
+                : Optional.empty();
     }
 
     /** Returns the features' problems. One that cannot be read does not hide the others. */
@@ -91,9 +112,9 @@ record ClusterDocument(
         return problems.stream().distinct().toList();
     }
 
-    private void server(ObjectNode into, ServerView server) {
+    private void server(ObjectNode into, ServerView server, Optional<String> operation) {
         var details = server.details();
-        var advice = StopAdvice.of(server, view);
+        var advice = StopAdvice.of(server, view, operation);
         boolean silentOnReadiness = server.isReachable() && server.isFirstRelease();
         into.put("name", server.name())
                 .put(
@@ -163,12 +184,12 @@ record ClusterDocument(
 
     private void backup(ObjectNode into) {
         Optional<ServerView> newest =
-                view.servers().stream()
+                view.reachable()
                         .filter(server -> lastBackup(server).isPresent())
                         .max(Comparator.comparing(server -> lastBackup(server).orElseThrow()));
         into.put(
                         "scheduled",
-                        view.servers().stream()
+                        view.reachable()
                                 .flatMap(server -> server.details().stream())
                                 .anyMatch(one -> one.backups().scheduled()))
                 .put("last", text(newest.flatMap(ClusterDocument::lastBackup)))
@@ -187,11 +208,16 @@ record ClusterDocument(
                 .put("p99Millis", writes.findMillis(0.99).orElse(null));
     }
 
-    private void level(ObjectNode into) {
+    private int level(ObjectNode into) {
         var levels = HaLevels.of(HaLevels.Facts.of(view, nodes), nodeLoss);
         ArrayNode list =
                 into.put("reached", levels.reached())
                         .put("next", levels.next().orElse(null))
+                        .put(
+                                "note",
+                                local
+                                        ? "This local cluster counts each server as a machine."
+                                        : null)
                         .putArray("levels");
         for (HaLevels.Level level : levels.levels()) {
             list.addObject()
@@ -200,6 +226,7 @@ record ClusterDocument(
                     .put("met", level.needs().isEmpty())
                     .put("needs", level.needs().orElse(null));
         }
+        return levels.reached();
     }
 
     private static Optional<Instant> lastBackup(ServerView server) {

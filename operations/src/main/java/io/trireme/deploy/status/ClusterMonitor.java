@@ -129,9 +129,7 @@ public final class ClusterMonitor implements AutoCloseable {
         for (ServerView server : observer.view().servers()) {
             reports.put(
                     server.name(),
-                    server.details()
-                            .filter(_ -> server.isReachable())
-                            .flatMap(details -> details.setup().settings()));
+                    server.currentDetails().flatMap(details -> details.setup().settings()));
         }
         return reports;
     }

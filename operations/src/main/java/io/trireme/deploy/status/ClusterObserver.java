@@ -186,7 +186,8 @@ final class ClusterObserver implements AutoCloseable {
                         view.store()
                                 .leader()
                                 .flatMap(_ -> events.findElection(view.store().term())),
-                        member -> apis.apply(member).map(api -> "https://" + api))
+                        member -> apis.apply(member).map(api -> "https://" + api),
+                        own.isLocal())
                 .toJson(own.sources());
     }
 

@@ -1,9 +1,7 @@
 package io.trireme.deploy.status;
 
-import io.trireme.deploy.report.Problem;
 import io.trireme.deploy.status.ServerStatus.LeaseStatus;
 import io.trireme.store.ClusterVersion;
-import io.trireme.store.health.Symptom;
 
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -23,7 +21,7 @@ public record ClusterStatus(
         Availability availability) {
 
     public ClusterStatus(List<ServerStatus> servers, SortedMap<String, LeaseStatus> leaders) {
-        this(servers, leaders, Availability.unknown(List.of()));
+        this(servers, leaders, Availability.NONE);
     }
 
     public static ClusterStatus of(List<ServerStatus> servers) {
@@ -48,12 +46,6 @@ public record ClusterStatus(
         return Comparator.comparing(LeaseStatus::renewed).reversed();
     }
 
-    /** Whether all servers are ready and healthy, and no leader is stalled. */
-    public boolean isHealthy() {
-        return servers.stream().allMatch(server -> findProblem(server).isEmpty())
-                && leaders.keySet().stream().allMatch(name -> findStall(name).isEmpty());
-    }
-
     /** Why a server is unhealthy or not ready. */
     public Optional<String> findProblem(ServerStatus server) {
         return findCause(server)
@@ -76,7 +68,7 @@ public record ClusterStatus(
                                 server.filter(
                                                 one ->
                                                         one.raft().get().lag()
-                                                                > UpgradeCheck.LAG_MAX_ENTRIES)
+                                                                > ClusterView.LAG_MAX_ENTRIES)
                                         .map(_ -> "it is catching up"))
                 .or(
                         () ->
@@ -90,8 +82,7 @@ public record ClusterStatus(
                 .filter(
                         cause ->
                                 server.state() != ServerStatus.State.DOWN
-                                        || cause.equals(Symptom.DIFFERS.cause())
-                                        || cause.equals(Symptom.DAMAGED.cause()));
+                                        || HealthFindings.explainsExit(cause));
     }
 
     /** Why the leader of one of {@link #leaders} gets no work done. */
@@ -115,6 +106,20 @@ public record ClusterStatus(
         return servers.stream()
                 .filter(server -> server.raft().filter(ClusterStatus::leadsQuorum).isPresent())
                 .max(Comparator.comparingLong(server -> server.raft().orElseThrow().term()));
+    }
+
+    /** The responding servers: the leader, then the ready ones, then by their Raft term. */
+    List<ServerStatus> bestInformedFirst() {
+        Optional<ServerStatus> leader = raftLeader();
+        return servers.stream()
+                .filter(server -> server.raft().isPresent())
+                .sorted(
+                        Comparator.comparing(
+                                        (ServerStatus server) ->
+                                                leader.filter(server::equals).isEmpty())
+                                .thenComparing(server -> !server.ready())
+                                .thenComparingLong(server -> -server.raft().orElseThrow().term()))
+                .toList();
     }
 
     private static boolean leadsQuorum(ServerStatus.Raft raft) {
@@ -235,7 +240,7 @@ public record ClusterStatus(
                                 .put("stalled", findStall(name).orElse(null))
                                 .put("since", lease.since())
                                 .put("transitions", lease.transitions()));
-        root.put("healthy", isHealthy());
+
         root.put("quorum", hasQuorum());
         root.put("quorumKnown", isQuorumKnown());
         root.put("clusterVersion", clusterVersion().orElse(null));
@@ -254,10 +259,5 @@ public record ClusterStatus(
                     .put("agentPid", node.agent().orElse(null));
         }
         return root;
-    }
-
-    /** Adds problems that only this machine shows. */
-    public ClusterStatus withProblems(List<Problem> more) {
-        return new ClusterStatus(servers, leaders, availability.withProblems(more));
     }
 }

@@ -31,6 +31,9 @@ record ClusterView(
     /** Above an election, and above what a busy machine keeps a member waiting. */
     static final Duration SILENCE_MAX = Duration.ofSeconds(5);
 
+    /** As for the promotion of a learner. */
+    static final long LAG_MAX_ENTRIES = 200;
+
     /** Several heartbeats: contact as recent as this proves a quorum by itself. */
     private static final Duration RECENT = Duration.ofSeconds(1);
 
@@ -163,7 +166,7 @@ record ClusterView(
                 && findCause(server).isEmpty()
                 // The first release gives no record of its followers, and so no comparable lag.
                 && (leader().filter(ServerView::isFirstRelease).isPresent()
-                        || lag(server).orElse(0L) <= UpgradeCheck.LAG_MAX_ENTRIES);
+                        || lag(server).orElse(0L) <= LAG_MAX_ENTRIES);
     }
 
     int healthyVoters() {

@@ -3,6 +3,8 @@ package io.trireme.deploy.status;
 import io.trireme.deploy.report.Problem;
 import io.trireme.deploy.report.Problem.Severity;
 import io.trireme.deploy.report.ServerReports;
+import io.trireme.deploy.status.ClusterVerdict.Health;
+import io.trireme.deploy.status.ServerStatus.State;
 import io.trireme.deploy.wait.Wait;
 
 import tools.jackson.databind.node.ObjectNode;
@@ -11,40 +13,82 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The answer with which {@code trireme status} begins: whether the cluster is healthy, what it
- * survives now, and what to do about each problem.
- *
- * @param problems the errors, and then the warnings
+ * The answer with which {@code trireme status} begins: a server's {@link ClusterVerdict}, and what
+ * only this machine can see, such as that a server does not respond to it.
  */
-public record Diagnosis(ClusterStatus status, List<Problem> problems) {
+public final class Diagnosis {
+    private static final String RETRY = "trireme status --timeout 60s";
     private static final Duration FIRST_BACKUP_WAIT = Duration.ofSeconds(20);
     private static final Duration REPORT_WAIT = Duration.ofSeconds(2);
 
-    /** The first word of the summary. */
-    enum Health {
-        HEALTHY,
-        DEGRADED,
-        UNAVAILABLE,
-        UNKNOWN
+    private final ClusterStatus status;
+    private final ClusterVerdict verdict;
+
+    private Diagnosis(ClusterStatus status, ClusterVerdict verdict) {
+        this.status = status;
+        this.verdict = verdict;
     }
 
-    public Diagnosis {
-        problems = problems.stream().sorted(Comparator.comparing(Problem::severity)).toList();
+    public static Diagnosis of(ClusterStatus status) {
+        ClusterVerdict verdict =
+                status.availability().verdict().orElseGet(() -> withoutVerdict(status));
+        Set<String> known =
+                status.availability().facts().stream()
+                        .flatMap(facts -> facts.servers().stream())
+                        .filter(server -> !server.isReady())
+                        .map(ClusterFacts.Server::name)
+                        .collect(Collectors.toSet());
+        Stream<Problem> silent =
+                status.servers().stream()
+                        .filter(
+                                server ->
+                                        server.state() != State.UP
+                                                && !known.contains(server.name()))
+                        .map(Diagnosis::noResponse);
+        return new Diagnosis(status, verdict)
+                .withProblems(Stream.concat(verdict.problems().stream(), silent));
     }
 
-    public static Diagnosis of(ClusterStatus status, Instant now) {
-        var problems = new ArrayList<>(new ServerProblems(status, now).all());
-        problems.addAll(status.availability().problems());
-        return new Diagnosis(status, problems);
+    private static ClusterVerdict withoutVerdict(ClusterStatus status) {
+        if (status.count(State.UP) > 0) {
+            String message =
+                    "the cluster's status cannot be read: " + status.availability().failure();
+            return new ClusterVerdict(
+                    Health.UNKNOWN,
+                    "no server has reported on the whole cluster",
+                    Optional.empty(),
+                    List.of(Problem.warning("status-unavailable", message, RETRY)));
+        }
+        if (status.count(State.UNKNOWN) > 0) {
+            return new ClusterVerdict(
+                    Health.UNKNOWN,
+                    "no server responds",
+                    Optional.empty(),
+                    List.of(
+                            Problem.error(
+                                    "quorum-unknown",
+                                    "quorum unknown: no server responds",
+                                    RETRY)));
+        }
+        return new ClusterVerdict(
+                Health.UNAVAILABLE,
+                "no server is running",
+                Optional.empty(),
+                List.of(Problem.error("no-quorum", "no quorum: no server is running", "")));
+    }
+
+    private static Problem noResponse(ServerStatus server) {
+        return server.state() == State.DOWN
+                ? ServerProblems.down(server.name(), server.reason())
+                : ServerProblems.unreachable(server.name(), server.reason());
     }
 
     /**
@@ -59,14 +103,30 @@ public record Diagnosis(ClusterStatus status, List<Problem> problems) {
                                 reader::readWithAvailability,
                                 status -> !status.availability().isFirstBackupPending());
         return Wait.upTo(REPORT_WAIT)
-                .poll(
-                        () -> of(reader.readWithAvailability(), InstantSource.system().instant()),
-                        diagnosis -> diagnosis.health() == Health.HEALTHY);
+                .poll(() -> of(reader.readWithAvailability()), Diagnosis::isHealthy);
+    }
+
+    public ClusterStatus status() {
+        return status;
+    }
+
+    /** Whether the summary begins with "Healthy". */
+    public boolean isHealthy() {
+        return verdict.health() == Health.HEALTHY;
+    }
+
+    /** Adds problems that only this machine shows. */
+    public Diagnosis with(List<Problem> local) {
+        return withProblems(Stream.concat(local.stream(), verdict.problems().stream()));
+    }
+
+    private Diagnosis withProblems(Stream<Problem> problems) {
+        return new Diagnosis(status, verdict.withProblems(problems.toList()));
     }
 
     /** Adapts each problem, such as its command to the way in which the cluster was named. */
     public Diagnosis map(UnaryOperator<Problem> change) {
-        return new Diagnosis(status, problems.stream().map(change).toList());
+        return withProblems(verdict.problems().stream().map(change));
     }
 
     /** Puts known causes first, and drops the commands for the errors that they may explain. */
@@ -75,68 +135,21 @@ public record Diagnosis(ClusterStatus status, List<Problem> problems) {
             return this;
         }
         var others =
-                problems.stream()
+                verdict.problems().stream()
                         .filter(one -> !causes.contains(one))
                         .map(one -> one.severity() == Severity.ERROR ? one.withCommand("") : one);
-        return new Diagnosis(status, Stream.concat(causes.stream(), others).toList());
-    }
-
-    Health health() {
-        if (!status.hasQuorum()) {
-            return status.isQuorumKnown() ? Health.UNAVAILABLE : Health.UNKNOWN;
-        }
-        if (problems.stream().anyMatch(problem -> problem.severity() == Severity.ERROR)) {
-            return Health.DEGRADED;
-        }
-        return status.availability().level().isPresent() ? Health.HEALTHY : Health.UNKNOWN;
+        return withProblems(Stream.concat(causes.stream(), others));
     }
 
     /** The first line. */
     public String summary() {
-        String answer =
-                switch (health()) {
-                    case HEALTHY -> "Healthy" + warningCount() + ": " + tolerance();
-                    case DEGRADED -> "Degraded: " + tolerance();
-                    case UNAVAILABLE ->
-                            "Unavailable: the cluster has no quorum, and accepts no writes";
-                    case UNKNOWN ->
-                            status.hasQuorum()
-                                    ? "Unknown: the servers are ready, but none has reported on the whole cluster"
-                                    : "Unknown: no leader has responded";
-                };
-        return "%s. HA level %s."
-                .formatted(
-                        answer,
-                        status.availability()
-                                .level()
-                                .map(level -> level + " of " + HaLevels.HIGHEST)
-                                .orElse("unknown"));
-    }
-
-    private String warningCount() {
-        return switch (problems.size()) {
-            case 0 -> "";
-            case 1 -> ", with 1 warning";
-            default -> ", with " + problems.size() + " warnings";
-        };
-    }
-
-    private String tolerance() {
-        Availability cluster = status.availability();
-        if (cluster.failuresTolerated().isEmpty()) {
-            return "the cluster has a quorum";
-        }
-        int count = cluster.failuresTolerated().get();
-        String further = cluster.healthyVoters() < cluster.voters() ? "further " : "";
-        return "the cluster survives %s %sserver failure%s"
-                .formatted(
-                        count == 0 ? "no" : String.valueOf(count), further, count > 1 ? "s" : "");
+        return verdict.summary();
     }
 
     /** Each problem on a line, and its command on an indented one. */
     public String problemText() {
         var text = new StringBuilder();
-        for (Problem problem : problems) {
+        for (Problem problem : verdict.problems()) {
             text.append(problem.severity() == Severity.WARNING ? "warning: " : "")
                     .append(problem.message())
                     .append('\n');
@@ -169,15 +182,18 @@ public record Diagnosis(ClusterStatus status, List<Problem> problems) {
         ObjectNode root =
                 ServerReports.JSON
                         .createObjectNode()
-                        .put("health", health().name().toLowerCase(Locale.ROOT))
+                        .put("health", verdict.health().label())
+                        .put("healthy", isHealthy())
                         .put("summary", summary());
-        root.set("problems", ServerReports.JSON.valueToTree(problems));
+        verdict.putProblemsInto(root);
         return root.setAll(status.toJson(now, nodes));
     }
 
     /** The runbook for each kind of problem, in the manual of the installation at {@code home}. */
     public List<String> runbooks(Path home) {
-        Path page = home.resolve("docs/runbooks/status.md");
-        return problems.stream().map(problem -> page + "#" + problem.id()).distinct().toList();
+        return verdict.problems().stream()
+                .map(problem -> home.resolve(problem.runbook()).toString())
+                .distinct()
+                .toList();
     }
 }

@@ -1,5 +1,7 @@
 package io.trireme.deploy.status;
 
+import io.trireme.store.health.Symptom;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +43,11 @@ public record HealthFindings(
                                                                 && finding(other, other).isEmpty())
                                         .flatMap(other -> finding(other, server).stream())
                                         .findFirst());
+    }
+
+    /** Whether a cause says more about a server that is down than that it does not respond. */
+    static boolean explainsExit(String cause) {
+        return cause.equals(Symptom.DIFFERS.cause()) || cause.equals(Symptom.DAMAGED.cause());
     }
 
     private static Optional<String> finding(Reporter by, Reporter about) {

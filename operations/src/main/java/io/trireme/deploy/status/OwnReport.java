@@ -15,6 +15,7 @@ import io.trireme.store.ratis.metrics.DurationHistogram;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -35,6 +36,7 @@ public final class OwnReport {
     private final RatisStore store;
     private final List<StatusSource> sources = new CopyOnWriteArrayList<>();
     private final OwnHealth health;
+    private final boolean local;
     private final Supplier<Optional<RunningBuild>> build =
             Suppliers.memoizeWithExpiration(OwnReport::readBuild, Duration.ofSeconds(5));
     private volatile Supplier<String> notReady = () -> "the server is starting";
@@ -51,6 +53,7 @@ public final class OwnReport {
         this.store = store;
 
         this.health = health;
+        this.local = Files.exists(config.pkiDir().resolveSibling("cluster.json"));
         this.writeCounts = store.metrics().proposals().counts();
     }
 
@@ -65,6 +68,11 @@ public final class OwnReport {
 
     void add(StatusSource source) {
         sources.add(source);
+    }
+
+    /** Whether this server belongs to a local cluster, whose layout is beside its keys. */
+    boolean isLocal() {
+        return local;
     }
 
     List<StatusSource> sources() {

@@ -129,7 +129,7 @@ final class PeerPoller {
             update =
                     () -> {
                         peer.contact = refused ? Contact.REFUSED : Contact.SILENT;
-                        peer.failure = refused ? "connection refused" : describe(e);
+                        peer.failure = refused ? ClusterFacts.REFUSED : describe(e);
                     };
         }
         if (finish(peer, update)) {

@@ -1,32 +1,26 @@
 package io.trireme.deploy.status;
 
-import io.trireme.deploy.config.RunningBuild;
 import io.trireme.deploy.report.Problem;
-import io.trireme.deploy.status.ServerStatus.State;
+import io.trireme.deploy.status.ClusterFacts.Leader;
+import io.trireme.deploy.status.ClusterFacts.Server;
 
-import java.time.Instant;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 
-/**
- * The problems of the quorum, the servers and the leaders. The command finds these itself, since no
- * server may respond. Pure.
- */
-record ServerProblems(ClusterStatus status, Instant now) {
-    static final String RETRY = "trireme status --timeout 60s";
+/** The problems of the quorum, the servers and the leaders. Pure. */
+record ServerProblems(ClusterFacts cluster) {
     static final String RAISE_QUOTA = "trireme config set quota-backend-bytes=BYTES";
-    private static final String WATCH = "trireme status --watch";
+    private static final String CONTROLLER_MANAGER = "controller-manager";
 
     List<Problem> all() {
         var problems = new ArrayList<Problem>();
-        if (!status.hasQuorum()) {
+        if (!cluster.quorum().available() && cluster.quorum().voters() > 0) {
             problems.add(quorum());
         }
-        status.servers().forEach(server -> problems.addAll(of(server)));
-        Availability cluster = status.availability();
-        int behind = cluster.voters() - cluster.healthyVoters();
+        cluster.servers().forEach(server -> problems.addAll(of(server)));
+        int behind = cluster.quorum().voters() - cluster.quorum().healthy();
         if (problems.isEmpty() && behind > 0) {
             problems.add(
                     Problem.error(
@@ -35,95 +29,92 @@ record ServerProblems(ClusterStatus status, Instant now) {
                                     + behind,
                             "trireme store member list"));
         }
-        if (status.servers().stream()
-                .flatMap(server -> server.raft().stream())
-                .anyMatch(ServerStatus.Raft::full)) {
+        if (cluster.store().full()) {
             problems.add(
                     Problem.error(
                             "store-full",
                             "the store is full (quota-backend-bytes): creates and updates are rejected until objects are deleted; reads and deletes still work",
                             RAISE_QUOTA));
         }
-        var components = new TreeSet<>(status.leaders().keySet());
-        // A new cluster has no Lease yet. Only the scheduler can be switched off.
-        components.add("controller-manager");
-        components.forEach(component -> findLeaderProblem(component).ifPresent(problems::add));
-        findMixedReleases().ifPresent(problems::add);
+        if (cluster.quorum().available()) {
+            problems.addAll(leaders());
+        }
         return problems;
     }
 
-    private Problem quorum() {
-        String data =
-                status.asOf(now)
-                        .map(time -> "the data shown is " + Times.age(time, now) + " old")
-                        .orElse("no cluster state is available");
-        int all = status.servers().size();
-        if (status.isQuorumKnown()) {
-            return Problem.error(
-                    "no-quorum",
-                    "no quorum: %d of %d servers respond, and none is the leader; %s"
-                            .formatted(status.count(State.UP), all, data),
-                    "");
-        }
+    static Problem down(String server, String reason) {
         return Problem.error(
-                "quorum-unknown",
-                "quorum unknown: %d of %d servers gave no status, and no other is the leader; %s"
-                        .formatted(status.count(State.UNKNOWN), all, data),
-                RETRY);
+                        "server-down",
+                        server + ": " + reason,
+                        "sudo systemctl start trireme-server")
+                .on(server);
     }
 
-    private List<Problem> of(ServerStatus server) {
+    static Problem unreachable(String server, String reason) {
+        return Problem.error("server-unreachable", server + ": " + reason, Problem.SERVER_LOG)
+                .on(server);
+    }
+
+    private Problem quorum() {
+        String facts =
+                "%s reaches %d of %d voting servers, and a quorum is %d; %s"
+                        .formatted(
+                                cluster.server(),
+                                cluster.servers().stream()
+                                        .filter(one -> one.voter() && one.reachable())
+                                        .count(),
+                                cluster.quorum().voters(),
+                                cluster.quorum().needed(),
+                                cluster.quorum()
+                                        .ageSeconds()
+                                        .map(age -> Times.age(Duration.ofSeconds(age.longValue())))
+                                        .map(age -> "it has had no Raft leader for " + age)
+                                        .orElse("it has had no Raft leader since it started"));
+        return cluster.mayBeCutOff()
+                ? Problem.error("quorum-unknown", "quorum unknown: " + facts, "")
+                : Problem.error("no-quorum", "no quorum: " + facts, "");
+    }
+
+    private static List<Problem> of(Server server) {
         var problems = new ArrayList<Problem>();
         String name = server.name();
-        Optional<String> cause = status.findCause(server);
-        cause.ifPresent(
-                text ->
-                        problems.add(
-                                Problem.error(
-                                        "server-unhealthy",
-                                        name + ": " + text,
-                                        Problem.SERVER_LOG)));
-        if (!server.ready() && cause.filter(server.reason()::endsWith).isEmpty()) {
-            String message =
-                    name + ": " + (server.reason().isEmpty() ? "not ready" : server.reason());
-            problems.add(
-                    switch (server.state()) {
-                        case DOWN ->
-                                Problem.error(
-                                        "server-down",
-                                        message,
-                                        "sudo systemctl start trireme-server");
-                        case UNKNOWN ->
-                                Problem.error("server-unreachable", message, Problem.SERVER_LOG);
-                        case UP -> Problem.error("server-not-ready", message, Problem.SERVER_LOG);
-                    });
+        Optional<String> cause =
+                server.unhealthy()
+                        .filter(text -> !server.isDown() || HealthFindings.explainsExit(text));
+        cause.map(text -> Problem.error("server-unhealthy", name + ": " + text, Problem.SERVER_LOG))
+                .ifPresent(problem -> problems.add(problem.on(name)));
+        if (server.isDown()) {
+            problems.add(down(name, server.reason()));
+        } else if (!server.reachable()) {
+            problems.add(unreachable(name, server.reason()));
+        } else if (!server.isReady() && cause.filter(server.reason()::contains).isEmpty()) {
+            String message = name + ": " + server.reason();
+            problems.add(Problem.error("server-not-ready", message, Problem.SERVER_LOG).on(name));
         }
-        return problems.stream().map(problem -> problem.on(name)).toList();
+        return problems;
     }
 
-    private Optional<Problem> findLeaderProblem(String component) {
-        Optional<String> leader =
-                Optional.ofNullable(status.leaders().get(component))
-                        .flatMap(ServerStatus.LeaseStatus::leader);
-        if (leader.isEmpty()) {
-            return Optional.of(Problem.error("no-leader", component + " has no leader", WATCH))
-                    .filter(_ -> status.hasQuorum());
+    private List<Problem> leaders() {
+        var problems = new ArrayList<Problem>();
+        cluster.leaders().forEach(leader -> findProblem(leader).ifPresent(problems::add));
+        // A new cluster has no Lease yet. Only the scheduler can be switched off.
+        if (cluster.leaders().stream().noneMatch(one -> one.role().equals(CONTROLLER_MANAGER))) {
+            problems.add(noLeader(CONTROLLER_MANAGER));
         }
-        return status.findStall(component)
-                .map(cause -> "%s on %s is stalled: %s".formatted(component, leader.get(), cause))
-                .map(
-                        text ->
-                                Problem.error("leader-stalled", text, Problem.SERVER_LOG)
-                                        .on(leader.get()));
+        return problems;
     }
 
-    /** Servers compare the ids of their builds, which releases up to 0.3.0 do not report. */
-    private Optional<Problem> findMixedReleases() {
-        Availability cluster = status.availability();
-        if (cluster.releases().size() < 2 || cluster.hasActiveOperation()) {
-            return Optional.empty();
+    private static Optional<Problem> findProblem(Leader role) {
+        if (role.leader().isEmpty() || role.lapsed()) {
+            return Optional.of(noLeader(role.role()));
         }
-        return Optional.of(RunningBuild.mixedBuilds(cluster.releases()))
-                .filter(problem -> !cluster.reports(problem.id()));
+        String server = role.leader().get();
+        return role.stalled()
+                .map(cause -> "%s on %s is stalled: %s".formatted(role.role(), server, cause))
+                .map(text -> Problem.error("leader-stalled", text, Problem.SERVER_LOG).on(server));
+    }
+
+    private static Problem noLeader(String role) {
+        return Problem.error("no-leader", role + " has no leader", "trireme status --watch");
     }
 }

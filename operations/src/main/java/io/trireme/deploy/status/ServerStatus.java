@@ -3,7 +3,6 @@ package io.trireme.deploy.status;
 import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -115,11 +114,10 @@ public record ServerStatus(
     /**
      * @param server the highest cluster version that the server supports
      * @param cluster the cluster version as the server knows it
-     * @param activities such as {@code membership-change}; empty if the server does not report them
      */
-    public record Versions(int server, int cluster, Optional<List<String>> activities) {
+    public record Versions(int server, int cluster) {
         /** The first release reports none of this. */
-        static final Versions FIRST_RELEASE = new Versions(1, 1, Optional.empty());
+        static final Versions FIRST_RELEASE = new Versions(1, 1);
     }
 
     /**

@@ -42,10 +42,7 @@ record ServerView(
 
     @Override
     public HealthFindings health() {
-        return details()
-                .filter(_ -> isReachable())
-                .flatMap(ServerReport.Details::health)
-                .orElse(HealthFindings.NONE);
+        return currentDetails().flatMap(ServerReport.Details::health).orElse(HealthFindings.NONE);
     }
 
     boolean votes() {
@@ -69,8 +66,14 @@ record ServerView(
         return report.map(ServerReport::raft);
     }
 
+    /** The last known details, to be shown with their age. */
     Optional<ServerReport.Details> details() {
         return report.flatMap(ServerReport::details);
+    }
+
+    /** The details by which it may be judged. */
+    Optional<ServerReport.Details> currentDetails() {
+        return details().filter(_ -> isReachable());
     }
 
     /** Why it is not ready; empty if it is, or if it is too old to say. */

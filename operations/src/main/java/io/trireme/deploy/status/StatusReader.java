@@ -15,7 +15,6 @@ import io.trireme.deploy.status.ServerStatus.LeaseStatus;
 import io.trireme.deploy.status.ServerStatus.Raft;
 import io.trireme.deploy.status.ServerStatus.State;
 import io.trireme.deploy.status.ServerStatus.Versions;
-import io.trireme.store.ClusterVersion;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -40,7 +39,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Asks every server of a cluster for its status, all at once; a server that does not answer is told
@@ -125,31 +123,17 @@ public final class StatusReader implements AutoCloseable {
                 .toList();
     }
 
-    /** Like {@link #read()}, with the availability as the Raft leader or another server sees it. */
+    /** Like {@link #read()}, with the verdict of the best informed server that gives one. */
     public ClusterStatus readWithAvailability() throws IOException, InterruptedException {
         ClusterStatus status = readCurrent();
-        Optional<ServerStatus> source =
-                Stream.concat(status.raftLeader().stream(), status.servers().stream())
-                        .filter(
-                                server ->
-                                        server.versions()
-                                                .filter(
-                                                        own ->
-                                                                own.server()
-                                                                        >= ClusterVersion.REPORTS
-                                                                                .value())
-                                                .isPresent())
-                        .findFirst();
-        if (source.isEmpty()) {
-            return status;
-        }
-        Availability availability;
-        try {
-            availability =
-                    Availability.of(get(source.get(), ClusterRoutes.CLUSTER, JsonNode.class));
-        } catch (IOException | JacksonException e) {
-            availability =
-                    Availability.unknown(List.of("the HA level is unknown: " + e.getMessage()));
+        Availability availability = Availability.NONE;
+        for (ServerStatus server : status.bestInformedFirst()) {
+            try {
+                availability = Availability.of(get(server, ClusterRoutes.CLUSTER, JsonNode.class));
+                break;
+            } catch (IOException | JacksonException e) {
+                availability = Availability.unknown(e.getMessage());
+            }
         }
         return new ClusterStatus(status.servers(), status.leaders(), availability);
     }
@@ -169,23 +153,11 @@ public final class StatusReader implements AutoCloseable {
                             "API address unknown: " + name + " responds at that address");
         } catch (IOException e) {
             return isRefused(server, e)
-                    ? unreachable(server, State.DOWN, "connection refused")
+                    ? unreachable(server, State.DOWN, ClusterFacts.REFUSED)
                     : unreachable(server, State.UNKNOWN, explain(e));
         } catch (JacksonException e) {
             return unreachable(server, State.UNKNOWN, e.getMessage());
         }
-    }
-
-    /** Whether each member votes, by name, as a server knows them. */
-    public SortedMap<String, Boolean> voters(ServerStatus server)
-            throws IOException, InterruptedException {
-        var voters = new TreeMap<String, Boolean>();
-        for (JsonNode member : get(server, ClusterRoutes.MEMBERS, JsonNode.class).path("members")) {
-            voters.put(
-                    member.path("name").asString(""),
-                    !member.path("role").asString("").equals("learner"));
-        }
-        return voters;
     }
 
     /** Has the Raft leader raise the cluster version, and returns that. */
@@ -276,10 +248,7 @@ public final class StatusReader implements AutoCloseable {
             return Versions.FIRST_RELEASE;
         }
         return new Versions(
-                root.required("version").asInt(),
-                root.required("clusterVersion").asInt(),
-                Optional.of(
-                        root.path("activities").valueStream().map(JsonNode::asString).toList()));
+                root.required("version").asInt(), root.required("clusterVersion").asInt());
     }
 
     private static ServerStatus parse(Server server, JsonNode root) {

@@ -16,7 +16,7 @@ public final class StatusTable {
     private StatusTable() {}
 
     public static String of(ClusterStatus status, Instant now) {
-        return of(Diagnosis.of(status, now), "", now);
+        return of(Diagnosis.of(status), "", now);
     }
 
     /** The summary, the problems, any {@link RecoveryAdvice}, and the tables. */
@@ -106,7 +106,7 @@ public final class StatusTable {
                 .ifPresent(reason -> notes.add("Secrets are not encrypted at rest: " + reason));
         status.servers().stream()
                 .filter(server -> server.ready() && server.health().loading())
-                .forEach(server -> notes.add(UpgradeCheck.loading(server.name())));
+                .forEach(server -> notes.add(StopAdvice.loading(server.name())));
         notes.addAll(status.availability().notes());
         return notes;
     }

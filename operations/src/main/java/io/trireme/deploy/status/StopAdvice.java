@@ -8,7 +8,36 @@ import java.util.stream.Collectors;
 
 /** Whether a server can be stopped without an outage, and one sentence on why. Pure. */
 record StopAdvice(boolean safe, String reason) {
-    static StopAdvice of(ServerView server, ClusterView view) {
+    /** Two periods of a watch. A silent server counts as reachable for longer than this. */
+    private static final Duration REPORT_AGE_MAX = Duration.ofSeconds(2);
+
+    private static final String UNCONFIRMED =
+            "The other servers have not confirmed a quorum without it.";
+
+    /**
+     * The advice for an operator.
+     *
+     * @param operation the summary of a running operation, which may stop a server at any moment
+     */
+    static StopAdvice of(ServerView server, ClusterView view, Optional<String> operation) {
+        StopAdvice advice = of(server, view);
+        if (!advice.safe()) {
+            return advice;
+        }
+        if (operation.isPresent()) {
+            return new StopAdvice(
+                    false, "Wait: an operation is in progress (%s).".formatted(operation.get()));
+        }
+        return othersConfirmQuorum(server, view, REPORT_AGE_MAX)
+                ? advice
+                : new StopAdvice(false, UNCONFIRMED);
+    }
+
+    static String loading(String server) {
+        return "the informers of " + server + " are still loading";
+    }
+
+    private static StopAdvice of(ServerView server, ClusterView view) {
         if (!view.hasQuorum()) {
             return new StopAdvice(false, "The cluster has no quorum.");
         }
@@ -29,14 +58,16 @@ record StopAdvice(boolean safe, String reason) {
                         .orElse(List.of());
         if (!activities.isEmpty()) {
             return new StopAdvice(
-                    false, "Wait: " + UpgradeCheck.inProgress(activities.getFirst()) + ".");
+                    false,
+                    "Wait: a %s is in progress."
+                            .formatted(activities.getFirst().replace('-', ' ')));
         }
         if (!server.isReachable()) {
             return new StopAdvice(true, "It is unreachable, and the others form a quorum.");
         }
         for (ServerView other : view.servers()) {
             if (!other.equals(server) && other.ready() && other.health().loading()) {
-                return new StopAdvice(false, "Wait: " + UpgradeCheck.loading(other.name()) + ".");
+                return new StopAdvice(false, "Wait: " + loading(other.name()) + ".");
             }
         }
         var roles = new ArrayList<String>();
@@ -59,6 +90,16 @@ record StopAdvice(boolean safe, String reason) {
      * @param ageMax of a report that proves that its server is alive
      */
     static Optional<String> findObstacle(ServerView server, ClusterView view, Duration ageMax) {
+        boolean confirmed = othersConfirmQuorum(server, view, ageMax);
+        StopAdvice advice = of(server, view);
+        if (!advice.safe() && (view.isHealthy(server) || !confirmed)) {
+            return Optional.of(advice.reason());
+        }
+        return confirmed ? Optional.empty() : Optional.of(UNCONFIRMED);
+    }
+
+    private static boolean othersConfirmQuorum(
+            ServerView server, ClusterView view, Duration ageMax) {
         long current =
                 view.reachable()
                         .filter(other -> !other.equals(server) && other.votes())
@@ -67,15 +108,9 @@ record StopAdvice(boolean safe, String reason) {
                                         other.age()
                                                 .filter(age -> age.compareTo(ageMax) <= 0)
                                                 .isPresent())
-                        .filter(other -> view.lag(other).orElse(0L) <= UpgradeCheck.LAG_MAX_ENTRIES)
+                        .filter(other -> view.lag(other).orElse(0L) <= ClusterView.LAG_MAX_ENTRIES)
                         .count();
-        StopAdvice advice = of(server, view);
-        if (!advice.safe() && (view.isHealthy(server) || current < view.needed())) {
-            return Optional.of(advice.reason());
-        }
-        return current < view.needed()
-                ? Optional.of("The other servers have not confirmed a quorum without it.")
-                : Optional.empty();
+        return current >= view.needed();
     }
 
     private static String causesOfOthers(ServerView server, ClusterView view) {

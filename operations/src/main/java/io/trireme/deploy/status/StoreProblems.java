@@ -18,7 +18,7 @@ final class StoreProblems {
     static List<Problem> of(ClusterView view, StoreSpace space) {
         var problems = new ArrayList<Problem>();
         for (ServerView server : view.servers()) {
-            server.details()
+            server.currentDetails()
                     .flatMap(ServerReport.Details::lastRepair)
                     .filter(start -> start.plus(REPAIR_WARNING).isAfter(view.time()))
                     .ifPresent(start -> problems.add(repair(server.name(), start, view.time())));

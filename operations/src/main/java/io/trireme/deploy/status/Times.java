@@ -28,7 +28,11 @@ final class Times {
     }
 
     static String age(Instant since, Instant now) {
-        long seconds = Math.max(0, Duration.between(since, now).toSeconds());
+        return age(Duration.between(since, now));
+    }
+
+    static String age(Duration duration) {
+        long seconds = Math.max(0, duration.toSeconds());
         if (seconds < 120) {
             return seconds + "s";
         }

@@ -2,9 +2,10 @@
  * Cluster status, from memory and with or without a quorum.
  *
  * <p>In a server, {@link io.trireme.deploy.status.ClusterMonitor} polls the peers and builds a
- * {@code ClusterView}; the documents, events and levels are pure functions of views. Every age
- * comes from the monotonic clock. For the command, {@link io.trireme.deploy.status.StatusReader}
- * queries all servers, and {@link io.trireme.deploy.status.StatusTable} prints the result.
+ * {@code ClusterView}; the documents, events, levels and the {@code ClusterVerdict} are pure
+ * functions of views. Only current reports are judged, and every age comes from the monotonic
+ * clock. For the command, {@link io.trireme.deploy.status.StatusReader} queries all servers, and
+ * {@link io.trireme.deploy.status.StatusTable} prints the result.
  *
  * <p>Features contribute through {@link io.trireme.deploy.report.StatusSource}; this package
  * imports none of them.

@@ -9,24 +9,27 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.codec.Json;
 import io.trireme.deploy.archive.ArchiveStatus;
+import io.trireme.deploy.archive.ArchiveStatusSource;
 import io.trireme.deploy.report.Problem;
 import io.trireme.deploy.report.ServerReports;
 import io.trireme.deploy.status.ServerReport.Backups;
 import io.trireme.deploy.status.ServerReport.Certificates;
+import io.trireme.deploy.status.ServerView.Contact;
 
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 
 final class ClusterWarningsTest {
-    private final TestView cluster = new TestView();
+    private final TestView cluster = TestView.healthy();
     private final TestDocument served = new TestDocument(cluster);
 
     @Test
     void scheduleWithoutABackupIsLevelZero() {
+        cluster.server("s1").backups = new Backups(true, false, Optional.empty());
+
         assertTrue(served.json().at("/backup/scheduled").asBoolean());
         assertEquals(0, served.json().at("/level/reached").asInt());
     }
@@ -78,7 +81,7 @@ final class ClusterWarningsTest {
     void statusCommandShowsFailuresLevelAndWarnings() {
         cluster.server("s1").backups = new Backups(true, false, Optional.of(TestView.START));
         cluster.server("s3").backups = new Backups(true, true, Optional.empty());
-        var status = new ClusterStatus(List.of(), new TreeMap<>(), Availability.of(served.json()));
+        ClusterStatus status = served.status();
 
         assertEquals(
                 List.of("Level 5 needs two ready nodes that run containers, and has 1."),
@@ -90,7 +93,7 @@ final class ClusterWarningsTest {
                                         "the last backup of s3 failed",
                                         Problem.SERVER_LOG)
                                 .on("s3")),
-                status.availability().problems());
+                status.availability().verdict().orElseThrow().problems());
         assertEquals(
                 "1 4",
                 fields(
@@ -128,37 +131,7 @@ final class ClusterWarningsTest {
 
     @Test
     void offSiteAgeIsTheUploadersAndItsProblemIsAWarning() {
-        var offSite =
-                new ArchiveStatus.OffSite(
-                        true,
-                        Optional.of(cluster.view().time().minusSeconds(90)),
-                        "AccessDenied",
-                        Optional.empty(),
-                        Optional.empty(),
-                        "",
-                        0,
-                        Optional.empty(),
-                        Optional.empty());
-        var archive =
-                new ArchiveStatus(
-                        "",
-                        "",
-                        Optional.empty(),
-                        0,
-                        Optional.empty(),
-                        Optional.empty(),
-                        "",
-                        0,
-                        Optional.of(offSite),
-                        "",
-                        List.of(),
-                        List.of());
-        cluster.server("s1").backups =
-                new Backups(
-                        true,
-                        false,
-                        Optional.empty(),
-                        Optional.of(ServerReports.JSON.valueToTree(archive)));
+        upload("s1", 90, "AccessDenied");
 
         List<String> notes = Availability.of(served.json()).notes();
 
@@ -169,7 +142,54 @@ final class ClusterWarningsTest {
                 served.warnings());
     }
 
-    private List<String> notesWithRecoveryKey(String server, String id) {
+    @Test
+    void deadUploaderIsNotJudgedOnceAnotherUploads() {
+        upload("s3", 300, "");
+        cluster.server("s3").contact = Contact.REFUSED;
+        upload("s2", 1, "");
+
+        assertEquals(List.of("server-down"), served.ids());
+        assertEquals(1, served.json().at("/backup/offSite/ageSeconds").asInt());
+    }
+
+    @Test
+    void changesAreNotOffSiteWhileNobodyReplacesADeadUploader() {
+        upload("s3", 300, "");
+        cluster.server("s3").contact = Contact.REFUSED;
+
+        assertEquals(List.of("server-down", "off-site-behind"), served.ids());
+    }
+
+    @Test
+    void noFeatureJudgesAnUnreachableServerByItsLastReport() {
+        TestView.Server lost = cluster.server("s3");
+        lost.backups = new Backups(true, true, Optional.of(TestView.START.plusSeconds(1)));
+        lost.certificates = new Certificates(Optional.of(TestView.START), true);
+        lost.lastRepair = Optional.of(TestView.START);
+        assertEquals(List.of("certificate-expired", "backup-failed", "self-repair"), served.ids());
+
+        lost.contact = Contact.SILENT;
+
+        assertEquals(List.of("server-unreachable"), served.ids());
+        assertEquals("s1", served.json().at("/backup/server").asString());
+    }
+
+    private void upload(String server, int secondsAgo, String problem) {
+        var offSite =
+                new ArchiveStatus.OffSite(
+                        true,
+                        Optional.of(cluster.view().time().minusSeconds(secondsAgo)),
+                        problem,
+                        Optional.empty(),
+                        Optional.empty(),
+                        "",
+                        0,
+                        Optional.empty(),
+                        Optional.empty());
+        reportArchive(server, Optional.of(offSite), "");
+    }
+
+    private void reportArchive(String server, Optional<ArchiveStatus.OffSite> offSite, String key) {
         var archive =
                 new ArchiveStatus(
                         "",
@@ -180,16 +200,19 @@ final class ClusterWarningsTest {
                         Optional.empty(),
                         "",
                         0,
-                        Optional.empty(),
-                        id,
+                        offSite,
+                        key,
                         List.of(),
                         List.of());
+        var report = ServerReports.JSON.createObjectNode();
+        report.set("backups", ReportExchange.toTree(cluster.server(server).backups));
+        new ArchiveStatusSource(() -> archive).addToReport(report);
         cluster.server(server).backups =
-                new Backups(
-                        true,
-                        false,
-                        Optional.empty(),
-                        Optional.of(ServerReports.JSON.valueToTree(archive)));
+                ReportExchange.fromTree(report.path("backups"), Backups.class);
+    }
+
+    private List<String> notesWithRecoveryKey(String server, String id) {
+        reportArchive(server, Optional.empty(), id);
         return served.warnings();
     }
 

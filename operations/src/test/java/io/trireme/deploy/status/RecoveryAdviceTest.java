@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 final class RecoveryAdviceTest {
     /** The commands for servers s1, s2, … in these Raft roles, as s1's machine shows them. */
     private static List<String> commands(String... roles) {
-        return commands(Availability.unknown(List.of()), roles);
+        return commands(Availability.NONE, roles);
     }
 
     private static List<String> commands(Availability cluster, String... roles) {
@@ -79,9 +79,11 @@ final class RecoveryAdviceTest {
     @Test
     void learnerCountsNeitherForNorAgainstAMajority() {
         var cluster =
-                Availability.of(
+                new Availability(
                         JsonMapper.shared()
-                                .readTree("{\"servers\":[{\"name\":\"s3\",\"voter\":false}]}"));
+                                .readTree("{\"servers\":[{\"name\":\"s3\",\"voter\":false}]}"),
+                        Optional.empty(),
+                        "");
 
         assertEquals(
                 "trireme recover", commands(cluster, "candidate", "down", "listener").getFirst());

@@ -50,7 +50,7 @@ final class StatusTableTest {
     }
 
     @Test
-    void downServerHasDashesAndAReason() {
+    void downServerHasDashes() {
         var up =
                 new ServerStatus(
                         "server-1",
@@ -73,13 +73,6 @@ final class StatusTableTest {
                         new TreeMap<>());
         assertEquals(
                 """
-                Degraded: the cluster has a quorum. HA level unknown.
-
-                server-2: no process
-                    sudo systemctl start trireme-server    # on server-2
-                controller-manager has no leader
-                    trireme status --watch
-
                 SERVER     PID   API           READY   RAFT     TERM   APPLIED   LAG   VERSION
                 server-1   7     127.0.0.1:1   yes     leader   3      12        0     -
                 server-2   -     127.0.0.1:2   no      down     -      -         -     -
@@ -87,7 +80,7 @@ final class StatusTableTest {
                 LEADER OF   HOLDER     SINCE   TRANSITIONS
                 scheduler   server-1   60s     2
                 """,
-                StatusTable.of(
+                StatusTable.details(
                         ClusterStatus.of(List.of(up, down)),
                         Instant.parse("2026-11-23T10:01:00Z")));
     }
@@ -144,12 +137,6 @@ final class StatusTableTest {
                         new TreeMap<>(
                                 Map.of("scheduler", lease("server-2", "2026-11-23T10:00:30Z"))));
         var status = ClusterStatus.of(List.of(follower, server("server-2", lease("x", ""))));
-        String table = StatusTable.of(status, Instant.parse("2026-11-23T10:01:00Z"));
-        assertTrue(
-                table.contains(
-                        "no quorum: 1 of 2 servers respond, and none is the leader; the"
-                                + " data shown is 30s old\n"),
-                table);
         String json =
                 status.toJson(Instant.parse("2026-11-23T10:01:00Z"), List.of()).toPrettyString();
         assertTrue(json.contains("\"quorum\" : false"), json);
@@ -180,19 +167,26 @@ final class StatusTableTest {
     }
 
     @Test
-    void aFullStoreIsSaid() {
-        var full =
-                new ServerStatus(
-                        "server-1",
-                        Optional.of(7L),
-                        "127.0.0.1:1",
-                        true,
-                        "",
-                        Optional.of(
-                                new Raft("leader", 3, "server-1", Duration.ZERO, 1, 0, 1, true)),
-                        new TreeMap<>());
-        String table = StatusTable.of(ClusterStatus.of(List.of(full)), Instant.EPOCH);
-        assertTrue(table.contains("\nthe store is full (quota-backend-bytes): "), table);
+    void statusNamesTheServersThatHoldTheVersion() {
+        var servers = List.of(supporting("a", 2), supporting("b", 2), supporting("c", 1));
+
+        String table = StatusTable.details(ClusterStatus.of(servers), Instant.EPOCH);
+        assertTrue(table.contains("\ncluster version 1; still to upgrade: c\n"), table);
+        table = StatusTable.details(ClusterStatus.of(servers.subList(0, 2)), Instant.EPOCH);
+        assertTrue(table.contains("trireme upgrade finish"), table);
+    }
+
+    private static ServerStatus supporting(String name, int version) {
+        return new ServerStatus(
+                name,
+                Optional.empty(),
+                name + ":1",
+                true,
+                "",
+                Optional.of(new Raft("follower", 1, "a", Duration.ZERO, 1, 0, 1, false)),
+                new TreeMap<>(),
+                ServerStatus.State.UP,
+                Optional.of(new ServerStatus.Versions(version, 1)));
     }
 
     private static ServerStatus server(String name, LeaseStatus lease) {

@@ -77,7 +77,11 @@ final class TestView {
             return new ServerView(
                     new Member(name, name + ":2380", Optional.empty(), learner),
                     contact,
-                    contact == Contact.REACHABLE ? "" : "no response",
+                    switch (contact) {
+                        case REACHABLE -> "";
+                        case REFUSED -> ClusterFacts.REFUSED;
+                        case SILENT, NOT_POLLED -> "no response";
+                    },
                     Optional.of(report(name)).filter(_ -> reported),
                     Optional.of(age).filter(_ -> reported));
         }
@@ -87,6 +91,15 @@ final class TestView {
         List.of("s1", "s2", "s3").forEach(this::server);
         server("s1").age = Duration.ZERO;
         server("s2").role = "leader";
+    }
+
+    /** Three servers with a backup and a controller manager, and so without a problem. */
+    static TestView healthy() {
+        var cluster = new TestView();
+        cluster.server("s1").backups = new Backups(true, false, Optional.of(START));
+        cluster.leaseRole = "controller-manager";
+        cluster.lease("s1", -30);
+        return cluster;
     }
 
     /** Adds the server if it is new. */

@@ -1,171 +1,112 @@
 package io.trireme.deploy.status;
 
+import static io.trireme.deploy.status.TestDocument.fields;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.deploy.status.ServerStatus.Raft;
-import io.trireme.deploy.status.ServerStatus.State;
-import io.trireme.deploy.status.ServerStatus.Versions;
-import io.trireme.store.health.Symptom;
+import io.trireme.deploy.admin.RejectedException;
+import io.trireme.deploy.status.ServerView.Contact;
 
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 
+/** The advice on stopping a server, as the console and {@code upgrade check} get it. */
 final class UpgradeCheckTest {
-    private static final long COMMITTED = 1_000;
-    private static final Versions NEW = new Versions(2, 1, Optional.of(List.of()));
-    private static final ServerStatus A = server("a", "leader", COMMITTED, NEW);
-    private static final ServerStatus B = server("b", "follower", COMMITTED, NEW);
-    private static final ServerStatus C =
-            server("c", "follower", COMMITTED, Versions.FIRST_RELEASE);
+    private final TestView cluster = TestView.healthy();
+    private final TestDocument served = new TestDocument(cluster);
 
-    @Test
-    void aServerThatIsDownMayBeStoppedButNoOther() {
-        var down = ServerStatus.unreachable("c", Optional.empty(), "c:1", State.DOWN, "no process");
-        assertTrue(check("c", A, B, down).safe());
-        assertEquals(
-                List.of(
-                        "c is not ready: no process",
-                        "without b, the number of healthy voting members is 1, and a quorum is 2"),
-                check("b", A, B, down).problems());
+    private UpgradeCheck check(String server) {
+        return UpgradeCheck.of(server, served.status());
+    }
+
+    private String stop() {
+        return fields(served.json().path("stop"), "answer", "title", "detail");
     }
 
     @Test
-    void aMemberThatLagsDoesNotCount() {
-        var behind = server("b", "follower", 500, NEW);
-        assertEquals("b is 500 log entries behind", check("c", A, behind, C).problems().getFirst());
+    void anyServerOfAHealthyClusterMayStop() {
+        assertEquals("any Yes, any one Then check here again before the next.", stop());
+        assertEquals(new UpgradeCheck("s3", List.of(), List.of()), check("s3"));
+        assertTrue(check("s2").notes().getFirst().startsWith("s2 is the Raft leader"));
+    }
+
+    @Test
+    void aServerThatIsDownMayBeStoppedButNoOther() {
+        cluster.server("s3").contact = Contact.REFUSED;
+
+        assertTrue(check("s3").safe());
+        assertEquals(
+                List.of("Without it, 1 of 3 voting members are healthy, and a quorum is 2."),
+                check("s2").problems());
+        assertEquals("none No Bring back s3 first.", stop());
+    }
+
+    @Test
+    void onlyTheMemberThatLagsMayStop() {
+        cluster.server("s3").index = 500;
+
+        assertFalse(check("s1").safe());
+        assertTrue(stop().startsWith("some Only s3 Not s1. Without it"), stop());
     }
 
     @Test
     void aLearnerIsNoPartOfTheQuorum() {
-        var voters = new TreeMap<>(Map.of("a", true, "b", true, "c", false));
-        var status = ClusterStatus.of(List.of(A, B, C));
-        assertFalse(UpgradeCheck.of("b", status, voters, COMMITTED).safe());
-        assertTrue(UpgradeCheck.of("c", status, voters, COMMITTED).safe());
+        cluster.server("s3").learner = true;
+
+        assertFalse(check("s2").safe());
+        assertTrue(check("s3").safe());
     }
 
     @Test
     void aSnapshotTransferMustFinishFirst() {
-        var sending = new Versions(2, 1, Optional.of(List.of("snapshot-transfer")));
-        assertEquals(
-                List.of("a snapshot transfer is in progress"),
-                check("b", server("a", "leader", COMMITTED, sending), B, C).problems());
+        cluster.server("s2").activities = List.of("snapshot-transfer");
+
+        assertEquals(List.of("Wait: a snapshot transfer is in progress."), check("s1").problems());
     }
 
     @Test
-    void aTimeoutIsUnknownAndNotALostQuorum() {
-        var silent =
-                ServerStatus.unreachable("a", Optional.empty(), "a:1", State.UNKNOWN, "timeout");
-        assertTrue(
-                check("b", silent, B, C).problems().contains("the state of a is unknown: timeout"));
-        var status = ClusterStatus.of(List.of(silent, B, C));
-        String table = StatusTable.of(status, Instant.EPOCH);
-        assertTrue(table.contains("\nquorum unknown: 1 of 3 servers"), table);
-        assertFalse(table.contains("down") || table.contains("no quorum"), table);
-        assertTrue(
-                status.toJson(Instant.EPOCH, List.of())
-                        .toPrettyString()
-                        .contains("\"quorumKnown\" : false"));
+    void noServerMayStopWhileAnOperationRuns() {
+        served.operate(false);
+
+        assertEquals("none No Wait: an operation is in progress (Restart of s3).", stop());
+        assertFalse(check("s1").safe());
     }
 
     @Test
-    void statusNamesTheServersThatHoldTheVersion() {
-        String table = StatusTable.of(ClusterStatus.of(List.of(A, B, C)), Instant.EPOCH);
-        assertTrue(table.contains("\ncluster version 1; still to upgrade: c\n"), table);
-        table = StatusTable.of(ClusterStatus.of(List.of(A, B)), Instant.EPOCH);
-        assertTrue(table.contains("trireme upgrade finish"), table);
+    void aPausedOperationHoldsNoServer() {
+        served.operate(true);
+
+        assertTrue(check("s1").safe());
     }
 
     @Test
-    void anUnhealthyServerIsNamedAndOnlyItMayStop() {
-        String line = "b: no disk sync has finished for 4 s";
-        var leader =
-                with(
-                        A,
-                        new HealthFindings(
-                                Map.of("b", "no disk sync has finished for 4 s"), false, Map.of()));
-        var status = ClusterStatus.of(List.of(leader, B, C));
-
-        assertEquals(line, check("c", leader, B, C).problems().getFirst());
-        assertTrue(check("b", leader, B, C).safe());
-        assertFalse(status.isHealthy());
-        assertTrue(StatusTable.of(status, Instant.EPOCH).lines().anyMatch(line::equals));
-        assertTrue(
-                status.toJson(Instant.EPOCH, List.of())
-                        .toPrettyString()
-                        .contains("\"unhealthy\" : \"no disk sync"));
-    }
-
-    @Test
-    void statusDoesNotSuggestARecoveryForADamagedServer() {
-        var leader =
-                with(A, new HealthFindings(Map.of("c", Symptom.DAMAGED.cause()), false, Map.of()));
-        var down = ServerStatus.unreachable("c", Optional.empty(), "c:1", State.DOWN, "no process");
-
-        String table = StatusTable.of(ClusterStatus.of(List.of(leader, B, down)), Instant.EPOCH);
-
-        assertTrue(table.contains("\nc: its state is damaged; it repairs itself"), table);
-        assertFalse(table.contains("trireme recover"), table);
-    }
-
-    @Test
-    void statusSaysWhyAServerWithOtherDataIsDown() {
-        var leader =
-                with(A, new HealthFindings(Map.of("c", Symptom.DIFFERS.cause()), false, Map.of()));
-        var down = ServerStatus.unreachable("c", Optional.empty(), "c:1", State.DOWN, "no process");
-
-        String table = StatusTable.of(ClusterStatus.of(List.of(leader, B, down)), Instant.EPOCH);
-
-        assertTrue(table.contains("\nc: its data differs from its peers'"), table);
-    }
-
-    @Test
-    void noOtherServerMayStopWhileInformersLoad() {
-        var restarted = with(B, new HealthFindings(Map.of(), true, Map.of()));
+    void anOldReportConfirmsNoQuorum() {
+        cluster.server("s3").age = Duration.ofSeconds(4);
 
         assertEquals(
-                List.of("the informers of b are still loading"),
-                check("c", A, restarted, C).problems());
-        assertTrue(check("b", A, restarted, C).safe());
+                List.of("The other servers have not confirmed a quorum without it."),
+                check("s1").problems());
+        assertTrue(check("s3").safe());
     }
 
-    private static ServerStatus with(ServerStatus server, HealthFindings health) {
-        return new ServerStatus(
-                server.name(),
-                server.pid(),
-                server.apiAddress(),
-                server.ready(),
-                server.reason(),
-                server.raft(),
-                server.leases(),
-                server.state(),
-                server.versions(),
-                "",
-                health);
+    @Test
+    void nothingIsSafeWithoutAQuorumOrAVerdict() {
+        assertFalse(UpgradeCheck.of("s1", served.status(Availability.unknown("timeout"))).safe());
+
+        served.loseQuorum(Duration.ofSeconds(30));
+
+        assertTrue(check("s1").problems().getFirst().startsWith("Unavailable: "));
     }
 
-    private static UpgradeCheck check(String server, ServerStatus... servers) {
-        var voters = new TreeMap<>(Map.of("a", true, "b", true, "c", true));
-        return UpgradeCheck.of(server, ClusterStatus.of(List.of(servers)), voters, COMMITTED);
-    }
+    @Test
+    void aStrangerIsRejected() {
+        var e = assertThrows(RejectedException.class, () -> check("s9"));
 
-    private static ServerStatus server(String name, String role, long applied, Versions versions) {
-        return new ServerStatus(
-                name,
-                Optional.empty(),
-                name + ":1",
-                true,
-                "",
-                Optional.of(new Raft(role, 1, "a", Duration.ZERO, applied, 0, 1, false)),
-                new TreeMap<>(),
-                State.UP,
-                Optional.of(versions));
+        assertEquals("s9 is not a member; the members are [s1, s2, s3]", e.getMessage());
     }
 }

@@ -80,7 +80,7 @@ public record RunningBuild(String running, String installed) {
     }
 
     /** The warning for these servers, which are grouped by their build. */
-    public static Problem mixedBuilds(SortedMap<String, List<String>> byBuild) {
+    private static Problem mixedBuilds(SortedMap<String, List<String>> byBuild) {
         String description =
                 byBuild.entrySet().stream()
                         .map(one -> one.getKey() + " on " + String.join(", ", one.getValue()))

@@ -53,6 +53,21 @@ public record Problem(
                 : this;
     }
 
+    /** The same problem in a local cluster, which has one machine and no systemd. */
+    public Problem inLocalCluster() {
+        if (command.equals(SERVER_LOG)) {
+            return withCommand("trireme logs " + machine);
+        }
+        String plain = command.replaceFirst("^sudo ", "");
+        return withCommand(plain.startsWith("systemctl ") ? "trireme up" : plain);
+    }
+
+    /** The runbook's path in an installation, with its anchor. */
+    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+    public String runbook() {
+        return "docs/runbooks/status.md#" + id;
+    }
+
     /** The message and the command in one line. */
     public String text() {
         return command.isEmpty()

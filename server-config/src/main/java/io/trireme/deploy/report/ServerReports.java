@@ -24,8 +24,15 @@ public record ServerReports(
                     .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
                     .build();
 
-    /** Reads the field at a JSON pointer from each report that has it. */
+    /** Reads the field at a JSON pointer from each current report that has it. */
     public <T> SortedMap<String, T> read(String pointer, Class<T> type) {
+        SortedMap<String, T> values = readLastKnown(pointer, type);
+        values.keySet().retainAll(reachable);
+        return values;
+    }
+
+    /** Includes unreachable servers. It is for what they have done, and never for their state. */
+    public <T> SortedMap<String, T> readLastKnown(String pointer, Class<T> type) {
         var values = new TreeMap<String, T>();
         byServer.forEach(
                 (server, report) -> {

@@ -166,9 +166,7 @@ final class OperationWiring implements StatusSource {
         if (active.isPresent()) {
             return active.get().findProblem().stream().toList();
         }
-        var builds = servers.read("/setup/build", RunningBuild.class);
-        builds.keySet().retainAll(servers.reachable());
-        return RunningBuild.warnings(builds);
+        return RunningBuild.warnings(servers.read("/setup/build", RunningBuild.class));
     }
 
     @Override
