@@ -84,7 +84,7 @@ final class ArchitectureTest {
             noClasses()
                     .that()
                     .haveNameMatching(
-                            ".*\\.policy\\.(Policy(Plan|Rules)?|LocalPod|IpBlocks|Intervals)")
+                            ".*\\.policy\\.(Policy(Plan|Rules)?|DnsAccess|LocalPod|IpBlocks|Intervals)")
                     .should()
                     .dependOnClassesThat()
                     .haveNameMatching(

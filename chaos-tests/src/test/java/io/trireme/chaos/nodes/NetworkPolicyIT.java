@@ -3,6 +3,7 @@ package io.trireme.chaos.nodes;
 import static io.trireme.chaos.nodes.TestNamespace.await;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,6 +84,37 @@ final class NetworkPolicyIT {
         await().until(() -> tryService("friend").equals("closed"));
         namespace.kubectl("delete", "networkpolicy", "jailed");
         await().until(() -> tryService("jailed").equals("open"));
+    }
+
+    @Test
+    void podWithoutEgressIsBoundToItsAddressAndResolvesOnlyClusterNames() throws Exception {
+        namespace.create(
+                """
+                apiVersion: networking.k8s.io/v1
+                kind: NetworkPolicy
+                metadata: {name: sealed}
+                spec: {podSelector: {matchLabels: {app: sealed}}, policyTypes: [Egress]}
+                """);
+        namespace.run("sealed", "node-1", "sleep 3600");
+        namespace.run("free", "node-1", "sleep 3600");
+        String address = namespace.awaitReady("sealed").getStatus().getPodIP();
+        namespace.awaitReady("free");
+
+        String rules = nodes.on("node-1").output("nft", "list table bridge trireme-sources");
+        assertTrue(rules.contains("ip saddr " + address + " accept"), rules);
+        assertTrue(rules.contains(namespace.exec("sealed", "cat", "/sys/class/net/eth0/address")));
+        // The node has no upstream server, so a query that it would forward fails.
+        assertEquals("SERVFAIL", lookUp("free", "outside.example."));
+        await().until(() -> lookUp("sealed", "outside.example.").equals("NXDOMAIN"));
+        assertEquals("10.96.0.1", lookUp("sealed", "kubernetes.default.svc.cluster.local."));
+    }
+
+    private String lookUp(String pod, String name) throws Exception {
+        return namespace.exec(
+                pod,
+                "sh",
+                "-c",
+                "nslookup -type=a " + name + " | grep -oE 'SERVFAIL|NXDOMAIN|10.96.0.1$'");
     }
 
     private String tryService(String pod) throws Exception {

@@ -39,11 +39,13 @@ import io.trireme.node.linux.SocketNamespace;
 import io.trireme.node.liveness.PeerLiveness;
 import io.trireme.node.loadbalancer.ServiceAnnouncer;
 import io.trireme.node.network.CniConfig;
+import io.trireme.node.network.DnsGate;
 import io.trireme.node.network.MetadataGuard;
 import io.trireme.node.network.NetworkGate;
 import io.trireme.node.network.PodNetwork;
 import io.trireme.node.network.PodNetworkConfig;
 import io.trireme.node.network.PodRangeGate;
+import io.trireme.node.network.SourceGuard;
 import io.trireme.node.offline.OfflineStart;
 import io.trireme.node.policy.PolicyEnforcer;
 import io.trireme.node.proxy.ServiceProxy;
@@ -196,14 +198,11 @@ public final class Agent implements AutoCloseable {
         InetAddress clusterDns = clusterDns();
         kernel = add(new KernelMonitor(SocketNamespace.OF_THIS_PROCESS));
         guardMetadata();
+        var networkConfig =
+                new PodNetworkConfig(
+                        config.cniConfigDirectory(), config.dataDirectory().resolve("ipam"));
         if (config.runs(AgentConfig.Part.NETWORK)) {
-            var network =
-                    add(
-                            PodNetwork.open(
-                                    new PodNetworkConfig(
-                                            config.cniConfigDirectory(),
-                                            config.dataDirectory().resolve("ipam")),
-                                    node));
+            var network = add(PodNetwork.open(networkConfig, node));
             network.watch(kernel);
             networkParts.add(network.health());
         }
@@ -216,6 +215,7 @@ public final class Agent implements AutoCloseable {
                 add(ServiceAnnouncer.open(node, proxy::isForwarding)).watch(kernel);
             }
         }
+        PolicyGates gates = startNetworkPolicy(clusterDns, networkConfig);
         if (config.runs(AgentConfig.Part.DNS)) {
             var dns = config.dns();
             var server =
@@ -223,7 +223,8 @@ public final class Agent implements AutoCloseable {
                             ClusterDns.open(
                                     new ClusterDnsConfig(
                                             clusterDns, dns.domain(), dns.resolvConf()),
-                                    node));
+                                    node,
+                                    gates.dns()));
             server.watch(kernel);
             networkParts.add(server.health());
             suspectListeners.add(server::avoidNodes);
@@ -232,10 +233,9 @@ public final class Agent implements AutoCloseable {
         if (config.runs(AgentConfig.Part.PEER_LIVENESS)) {
             startPeerLiveness();
         }
-        NetworkGate gate = startNetworkPolicy(clusterDns);
         if (config.runs(AgentConfig.Part.KUBELET)) {
-            Path ipam = config.dataDirectory().resolve("ipam");
-            startKubelet(clusterDns, PodRangeGate.open(gate, ipam, node));
+            Path ipam = networkConfig.ipamDirectory();
+            startKubelet(clusterDns, PodRangeGate.open(gates.pods(), ipam, node));
         }
         offline.follow(node.informers(), kubeletPods);
 
@@ -262,17 +262,23 @@ public final class Agent implements AutoCloseable {
         dnsServer.ifPresentOrElse(dns -> dns.onPeerDatagram(liveness::receive), liveness::listen);
     }
 
-    private NetworkGate startNetworkPolicy(InetAddress clusterDns)
+    private record PolicyGates(NetworkGate pods, DnsGate dns) {}
+
+    private PolicyGates startNetworkPolicy(InetAddress clusterDns, PodNetworkConfig network)
             throws IOException, InterruptedException {
         Path marker = config.dataDirectory().resolve("network-policy");
+        Path sourcesMarker = config.dataDirectory().resolve("sources-bound");
         if (!config.runs(AgentConfig.Part.NETWORK_POLICY)) {
             PolicyEnforcer.disable(marker);
-            return NetworkGate.OPEN;
+            SourceGuard.disable(sourcesMarker, new Commands());
+            return new PolicyGates(NetworkGate.OPEN, DnsGate.OPEN);
         }
         var builtInDns = Optional.of(clusterDns).filter(_ -> config.runs(AgentConfig.Part.DNS));
         var enforcer = add(PolicyEnforcer.open(marker, builtInDns, node));
         enforcer.watch(kernel);
-        return enforcer;
+        var sources = add(SourceGuard.open(enforcer, network, sourcesMarker, new Commands()));
+        sources.watch(kernel);
+        return new PolicyGates(sources, enforcer);
     }
 
     private void startKubelet(InetAddress clusterDns, NetworkGate gate) throws IOException {

@@ -154,7 +154,7 @@ public final class NodeMachine {
         Files.deleteIfExists(config.cniConfigDirectory().resolve(CniConfig.FILE_NAME));
         for (String line : run("nft", "list", "tables").lines().toList()) {
             if (line.matches(
-                    "table \\w+ trireme-(load-balancer|metadata|network|policy|proxy|dns|wireguard)")) {
+                    "table \\w+ trireme-(load-balancer|metadata|network|policy|proxy|sources|dns|wireguard)")) {
                 commands.run(List.of("nft", "-f", "-"), "delete " + line + "\n");
             }
         }

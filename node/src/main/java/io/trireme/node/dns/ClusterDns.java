@@ -9,6 +9,7 @@ import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.IpPrefix;
 import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.Nftables;
+import io.trireme.node.network.DnsGate;
 import io.trireme.node.task.HealthTracker;
 
 import org.slf4j.Logger;
@@ -33,8 +34,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
- * This node's DNS server. It starts to answer once it knows all Services. Closing it leaves its
- * address and its nftables table in place, so that other nodes answer until it is back.
+ * This node's DNS server. It starts to answer once it knows all Services and policies. Closing it
+ * leaves its address and its nftables table in place, so that other nodes answer until it is back.
  */
 public final class ClusterDns implements AutoCloseable {
     /** The port that is open between nodes, for UDP and TCP. */
@@ -55,6 +56,7 @@ public final class ClusterDns implements AutoCloseable {
     }
 
     private final ClusterDnsConfig config;
+    private final DnsGate gate;
     private final InetAddress nodeAddress;
     private final Commands commands = new Commands();
     private final EventLoop loop;
@@ -74,7 +76,8 @@ public final class ClusterDns implements AutoCloseable {
     private Optional<String> resolvConf = Optional.empty();
     private Optional<List<InetAddress>> appliedPeers = Optional.empty();
 
-    private ClusterDns(ClusterDnsConfig config, NodeContext context) {
+    private ClusterDns(ClusterDnsConfig config, NodeContext context, DnsGate gate) {
+        this.gate = gate;
         this.config = config;
         this.nodeAddress = context.nodeAddress();
         this.loop = context.eventLoops().next();
@@ -83,13 +86,17 @@ public final class ClusterDns implements AutoCloseable {
         this.forwarder = new Forwarder(new DnsClient(loop, UPSTREAM_TIMEOUT), metrics);
         var zone = new ZoneCache(config, directory, context.random());
         var rates = new QueryRates(config.address(), System::nanoTime);
-        this.responder = new Responder(new Resolver(zone, forwarder), metrics, rates);
+        this.responder =
+                new Responder(
+                        new Resolver(zone, forwarder, gate::mayResolveOutsideNames),
+                        metrics,
+                        rates);
         this.peers = new Peers(config, context, loop);
     }
 
     /** Returns at once. What fails later, such as binding a port, is logged and retried. */
-    public static ClusterDns open(ClusterDnsConfig config, NodeContext context) {
-        var dns = new ClusterDns(config, context);
+    public static ClusterDns open(ClusterDnsConfig config, NodeContext context, DnsGate gate) {
+        var dns = new ClusterDns(config, context, gate);
         dns.peers.onChange(dns.wakeUp::release);
         dns.thread.start();
         return dns;
@@ -140,6 +147,9 @@ public final class ClusterDns implements AutoCloseable {
         attempt(ADD_ADDRESS, this::addAddress);
         while (!directory.awaitSynced(PAUSE_MAX)) {
             log.atWarn().log("cluster DNS is waiting for the list of Services");
+        }
+        while (!gate.awaitPolicies(PAUSE_MAX)) {
+            log.atWarn().log("cluster DNS is waiting for the NetworkPolicies");
         }
         attempt("read the upstream servers", this::readUpstreams);
         attempt(LISTEN, () -> listen(config.address(), PORT, _ -> true));

@@ -7,6 +7,7 @@ import io.netty.handler.codec.dns.DnsResponseCode;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Decides where a query is answered, and follows the aliases of ExternalName Services. */
 final class Resolver {
@@ -14,8 +15,10 @@ final class Resolver {
 
     private final ZoneCache zone;
     private final Forwarder forwarder;
+    private final Predicate<InetAddress> mayForward;
 
-    Resolver(ZoneCache zone, Forwarder forwarder) {
+    Resolver(ZoneCache zone, Forwarder forwarder, Predicate<InetAddress> mayForward) {
+        this.mayForward = mayForward;
         this.zone = zone;
         this.forwarder = forwarder;
     }
@@ -49,7 +52,12 @@ final class Resolver {
             Consumer<Answer> done) {
         Optional<Answer> own = zone.lookUp(question);
         if (own.isEmpty()) {
-            if (!forwarder.hasUpstream() && ReverseNames.parse(question.name()).isPresent()) {
+            if (!mayForward.test(client)) {
+                // Clients try cluster names with the node's search domains, and may stop at an
+                // error.
+                done.accept(Answer.of(DnsResponseCode.NXDOMAIN));
+            } else if (!forwarder.hasUpstream()
+                    && ReverseNames.parse(question.name()).isPresent()) {
                 // Servers look up their clients' addresses, and musl waits seconds after SERVFAIL.
                 done.accept(Answer.of(DnsResponseCode.NXDOMAIN));
             } else {

@@ -22,7 +22,8 @@ final class NftQueries implements AutoCloseable {
     private static final int NFTA_CHAIN_NAME = 3;
     private static final int NFTA_CHAIN_USE = 6;
     private static final int NFGENMSG_BYTES = 4;
-    private static final Map<String, Integer> FAMILIES = Map.of("inet", 1, "ip", 2, "ip6", 10);
+    private static final Map<String, Integer> FAMILIES =
+            Map.of("inet", 1, "ip", 2, "bridge", 7, "ip6", 10);
 
     private final NativeSocket socket;
 

@@ -8,6 +8,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,14 +29,20 @@ final class CniCache {
      * A sandbox's attachment. It may be left from before a reboot; then its device does not exist.
      *
      * @param device the node's end of the veth pair
+     * @param mac of the pod's end
      * @param portmapInput what the runtime has passed to portmap; empty without host ports
      */
     record Attachment(
             String sandboxId,
             String namespace,
             String device,
-            List<IpFamily> families,
-            Optional<String> portmapInput) {}
+            Optional<String> mac,
+            List<InetAddress> addresses,
+            Optional<String> portmapInput) {
+        List<IpFamily> families() {
+            return addresses.stream().map(IpFamily::of).toList();
+        }
+    }
 
     CniCache(Path directory) {
         this.directory = directory;
@@ -63,10 +70,16 @@ final class CniCache {
             return Optional.empty();
         }
         JsonNode result = record.path("result");
-        List<IpFamily> families =
+        Optional<String> mac =
+                result.path("interfaces")
+                        .valueStream()
+                        .filter(device -> !device.path("sandbox").asString("").isEmpty())
+                        .map(device -> device.path("mac").asString(""))
+                        .filter(text -> text.matches("\\p{XDigit}{2}(:\\p{XDigit}{2}){5}"))
+                        .findFirst();
+        List<InetAddress> addresses =
                 result.path("ips").findValuesAsString("address").stream()
-                        .flatMap(address -> IpPrefix.parse(address).stream())
-                        .map(IpPrefix::family)
+                        .flatMap(cidr -> IpPrefix.parseAddress(cidr.split("/", 2)[0]).stream())
                         .toList();
         return result.path("interfaces").findValuesAsString("name").stream()
                 .filter(name -> name.matches("veth\\p{XDigit}+"))
@@ -77,7 +90,8 @@ final class CniCache {
                                         record.path("containerId").asString(""),
                                         result.path("interfaces").findPath("sandbox").asString(""),
                                         device,
-                                        families,
+                                        mac,
+                                        addresses,
                                         portmapInput(record)));
     }
 

@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 
 /** The pods' bridge, and the VXLAN device with its next hops. */
 final class Devices {
-    private static final int VXLAN_ID = 116;
-    private static final int VXLAN_PORT = 8472;
+    static final int VXLAN_ID = 116;
+    static final int VXLAN_PORT = 8472;
 
     /** An entry of the neighbor table or of the forwarding database. */
     private record Entry(InetAddress address, String mac) {}

@@ -11,7 +11,10 @@ import java.net.InetAddress;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The nftables table that masquerades traffic from this node's pods to outside the cluster. */
+/**
+ * The nftables table that masquerades traffic from this node's pods to outside the cluster. It also
+ * holds the {@link TunnelFilter}, which needs its sets.
+ */
 final class Masquerading {
     private static final String TABLE = "inet trireme-network";
 
@@ -74,7 +77,9 @@ final class Masquerading {
                     .forEach(inside -> script.append(" %s daddr != %s".formatted(ip, inside)));
             script.append(" masquerade fully-random\n");
         }
-        return script.toString();
+        return script
+                + TunnelFilter.script(
+                        TABLE, plan.self().podRanges().stream().map(IpPrefix::family).toList());
     }
 
     private static String set(String name, String definition, Stream<String> elements) {

@@ -7,17 +7,9 @@ import io.trireme.node.linux.NftObject;
 import io.trireme.node.linux.NftObject.Chain;
 import io.trireme.node.linux.NftObject.Element;
 import io.trireme.node.linux.NftObject.NamedSet;
-import io.trireme.node.linux.Nftables;
-import io.trireme.node.linux.SyncedTable;
-import io.trireme.node.linux.Transaction;
-import io.trireme.node.task.PeriodicTask;
-import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -28,10 +20,6 @@ import java.util.Set;
  */
 public final class MetadataGuard implements AutoCloseable {
     static final String TABLE = "inet trireme-metadata";
-
-    private static final String CHAIN = "guard-forward";
-    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
-    private static final Duration RETRY = Duration.ofSeconds(1);
 
     private static final List<String> IPV4 =
             List.of(
@@ -49,12 +37,10 @@ public final class MetadataGuard implements AutoCloseable {
                     "fd00:a9fe:a9fe::1", // Akamai
                     "fe80::a9fe:a9fe"); // OpenStack
 
-    private final SyncedTable table;
-    private final Wakeup wakeup = new Wakeup();
-    private final Tasks tasks = new Tasks();
+    private final GuardTable table;
 
     private MetadataGuard(Commands commands) {
-        this.table = new SyncedTable(new Nftables(commands), TABLE, "metadata4");
+        this.table = new GuardTable(commands, TABLE, "metadata4", MetadataGuard::rules);
     }
 
     /**
@@ -64,44 +50,31 @@ public final class MetadataGuard implements AutoCloseable {
      */
     public static MetadataGuard open(Path marker, Commands commands)
             throws IOException, InterruptedException {
-        if (!Files.exists(marker)) {
-            Files.createFile(marker);
-        }
         var guard = new MetadataGuard(commands);
         try {
-            guard.sync();
+            guard.table.sync();
         } catch (CommandException e) {
             throw new IOException("cannot deny pods the metadata service: " + e.getMessage(), e);
         }
-        guard.tasks.start(
-                "metadata-guard", () -> PeriodicTask.repeat(guard::sync, RETRY, guard.wakeup));
+        guard.table.start(marker);
         return guard;
     }
 
     /** Deletes the rules of an earlier run. */
     public static void disable(Path marker, Commands commands)
             throws IOException, InterruptedException {
-        if (Files.exists(marker)) {
-            new Nftables(commands).apply(Transaction.deleteTable(TABLE));
-            Files.delete(marker);
-        }
+        GuardTable.delete(commands, TABLE, marker);
     }
 
     /** Restores the table as soon as the monitor reports a flush. */
     public void watch(KernelMonitor kernel) {
-        kernel.onChainEmpty(TABLE, CHAIN, wakeup::signal);
+        table.watch(kernel);
     }
 
     /** Leaves the rules in the kernel. */
     @Override
     public void close() {
-        tasks.close();
-    }
-
-    private Duration sync() throws InterruptedException {
-        table.check();
-        table.apply(rules());
-        return CHECK_INTERVAL;
+        table.close();
     }
 
     private static Set<NftObject> rules() {
@@ -123,7 +96,7 @@ public final class MetadataGuard implements AutoCloseable {
                                 "drop")));
         List<String> match =
                 List.of("ip daddr @metadata4 goto deny", "ip6 daddr @metadata6 goto deny");
-        objects.add(new Chain(CHAIN, "type filter hook forward priority -10;", match));
+        objects.add(new Chain(GuardTable.CHAIN, "type filter hook forward priority -10;", match));
         // A proxy on the host's network, such as an ingress controller, connects to any Service.
         objects.add(
                 new Chain(

@@ -11,6 +11,7 @@ import io.trireme.node.linux.NftObject;
 import io.trireme.node.linux.Nftables;
 import io.trireme.node.linux.SyncedTable;
 import io.trireme.node.linux.Transaction;
+import io.trireme.node.network.DnsGate;
 import io.trireme.node.network.NetworkGate;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.Wakeup;
@@ -30,13 +31,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The enforcement of NetworkPolicies on this node. It leaves the kernel's rules alone until its
  * informers have synced, and holds a new pod's containers back until its rules are in place.
  */
-public final class PolicyEnforcer implements NetworkGate, AutoCloseable {
+public final class PolicyEnforcer implements NetworkGate, DnsGate, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PolicyEnforcer.class);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
     private static final Duration SYNC_POLL_INTERVAL = Duration.ofMillis(50);
@@ -58,6 +61,8 @@ public final class PolicyEnforcer implements NetworkGate, AutoCloseable {
     private final Map<String, Sandbox> sandboxes =
             Collections.synchronizedMap(new LinkedHashMap<>());
 
+    private final CountDownLatch dnsAccessKnown = new CountDownLatch(1);
+    private volatile Optional<DnsAccess> dnsAccess = Optional.empty();
     private volatile State state = State.UNKNOWN;
 
     private enum State {
@@ -114,6 +119,9 @@ public final class PolicyEnforcer implements NetworkGate, AutoCloseable {
             Commands commands,
             Duration checkInterval) {
         var enforcer = new PolicyEnforcer(marker, clusterDns, context, commands, checkInterval);
+        if (!Files.exists(marker)) {
+            enforcer.dnsAccessKnown.countDown();
+        }
         enforcer.caches.subscribe(enforcer.wakeup::signal);
         enforcer.thread.start();
         return enforcer;
@@ -169,6 +177,16 @@ public final class PolicyEnforcer implements NetworkGate, AutoCloseable {
         sandbox.started = admit(sandbox, isStatic);
         sandbox.waiting = !sandbox.started;
         return sandbox.started;
+    }
+
+    @Override
+    public boolean awaitPolicies(Duration limit) throws InterruptedException {
+        return dnsAccessKnown.await(limit.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public boolean mayResolveOutsideNames(InetAddress client) {
+        return dnsAccess.map(access -> access.allowsOutsideNames(client)).orElse(true);
     }
 
     /** Stops updating the rules and leaves them in the kernel. */
@@ -246,13 +264,12 @@ public final class PolicyEnforcer implements NetworkGate, AutoCloseable {
 
     private void sync(SyncedTable table) throws InterruptedException {
         List<Sandbox> reported = List.copyOf(sandboxes.values());
-        Set<NftObject> plan =
-                PolicyPlan.of(
-                        LocalPod.merge(
-                                caches.pods(), reported.stream().map(one -> one.pod).toList()),
-                        caches::policies,
-                        caches::slices,
-                        clusterDns);
+        List<LocalPod> pods =
+                LocalPod.merge(caches.pods(), reported.stream().map(one -> one.pod).toList());
+        // Before the rules, so that a failure of nft does not keep the DNS server waiting.
+        dnsAccess = clusterDns.map(server -> DnsAccess.of(server, pods, caches::policies));
+        dnsAccessKnown.countDown();
+        Set<NftObject> plan = PolicyPlan.of(pods, caches::policies, caches::slices, dnsAccess);
         boolean filtering = !plan.isEmpty();
         if (filtering && reported.stream().anyMatch(sandbox -> !sandbox.inTable)) {
             table.check();

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The desired content of the table. Both directions are base chains of the forward hook, and a
@@ -37,6 +38,8 @@ final class PolicyPlan {
     /** A set that the base chains use. */
     static final String BASE_SET = "hairpin4";
 
+    private static final String DNS_RESTRICTED = "dns-restricted";
+
     private final Set<NftObject> objects = new LinkedHashSet<>();
     private final Set<PolicyRules> used = new LinkedHashSet<>();
 
@@ -47,13 +50,13 @@ final class PolicyPlan {
      *
      * @param policies those of a namespace
      * @param slices those of a group, by its id
-     * @param clusterDns the address of the built-in DNS server, if it runs
+     * @param clusterDns present if the built-in DNS server runs
      */
     static Set<NftObject> of(
             List<LocalPod> pods,
             Function<String, List<Policy>> policies,
             Function<String, List<EndpointSlice>> slices,
-            Optional<InetAddress> clusterDns) {
+            Optional<DnsAccess> clusterDns) {
         var plan = new PolicyPlan();
         for (LocalPod pod : pods) {
             plan.addPod(pod, policies.apply(pod.pod().getMetadata().getNamespace()));
@@ -140,7 +143,7 @@ final class PolicyPlan {
                 new Element(set.name(IpFamily.of(address)), address.getHostAddress() + suffix, ""));
     }
 
-    private void addBaseChain(Direction direction, Optional<InetAddress> clusterDns) {
+    private void addBaseChain(Direction direction, Optional<DnsAccess> clusterDns) {
         boolean ingress = direction == Direction.INGRESS;
         var rules = new ArrayList<String>();
         rules.add(
@@ -154,8 +157,7 @@ final class PolicyPlan {
         rules.add(
                 "icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } ip6 hoplimit 255 accept");
         if (!ingress) {
-            clusterDns.ifPresent(
-                    dns -> rules.addAll(List.of(dnsFailover(dns, "udp"), dnsFailover(dns, "tcp"))));
+            clusterDns.ifPresent(dns -> rules.addAll(addDnsFailover(dns)));
         }
         for (IpFamily family : IpFamily.values()) {
             String ip = family.nftHeader();
@@ -172,9 +174,30 @@ final class PolicyPlan {
         objects.add(new Chain(name(direction), hook, rules));
     }
 
-    /** Queries that the kernel passes to another node while this node's agent is down. */
+    /**
+     * Returns the rules for the queries that the kernel passes to another node while this node's
+     * agent is down. That node cannot tell which pod is asking, and resolves every name.
+     */
+    private List<String> addDnsFailover(DnsAccess dns) {
+        IpFamily family = IpFamily.of(dns.server());
+        objects.add(NamedSet.set(DNS_RESTRICTED, "type " + family.nftAddressType() + ";"));
+        dns.restricted().stream()
+                .filter(address -> IpFamily.of(address) == family)
+                .forEach(pod -> objects.add(new Element(DNS_RESTRICTED, pod.getHostAddress(), "")));
+        Chain verdict =
+                PolicyRules.chain(
+                        "dns",
+                        List.of(
+                                "%s saddr @%s drop".formatted(family.nftHeader(), DNS_RESTRICTED),
+                                "accept"));
+        objects.add(verdict);
+        return Stream.of("udp", "tcp")
+                .map(protocol -> dnsFailover(dns.server(), protocol) + " goto " + verdict.name())
+                .toList();
+    }
+
     private static String dnsFailover(InetAddress dns, String protocol) {
-        return "ct status dnat ct original %s daddr %s meta l4proto %s ct original proto-dst 53 accept"
+        return "ct status dnat ct original %s daddr %s meta l4proto %s ct original proto-dst 53"
                 .formatted(IpFamily.of(dns).nftHeader(), dns.getHostAddress(), protocol);
     }
 

@@ -9,6 +9,7 @@ import io.trireme.node.NodeContext;
 import io.trireme.node.kubelet.reference.FakeNode;
 import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.SocketNamespace;
+import io.trireme.node.network.DnsGate;
 
 import java.net.InetAddress;
 import java.time.InstantSource;
@@ -57,7 +58,8 @@ final class DnsProcess {
                                         InetAddress.ofLiteral("10.96.0.10"),
                                         "cluster.local",
                                         Optional.empty()),
-                                context)) {
+                                context,
+                                DnsGate.OPEN)) {
             dns.watch(kernel);
             dns.health().onChange(() -> System.out.println(dns.health().health()));
             System.out.println("opened");

@@ -54,6 +54,26 @@ final class ForwarderIT {
     }
 
     @Test
+    void restrictedClientResolvesOnlyClusterNames() throws Exception {
+        try (var upstream = new LoopbackDns("example.com", PATIENT);
+                var dns = new LoopbackDns("cluster.local", PATIENT)) {
+            upstream.putService("db", "`clusterIP`:`192.0.2.1`");
+            dns.putService("web", "`clusterIP`:`10.96.0.5`");
+            dns.putService("alias", "`type`:`ExternalName`,`externalName`:`db.ns.svc.example.com`");
+            dns.forwarder.useUpstreams(List.of(upstream.address));
+
+            dns.outsideNamesAllowed = false;
+
+            assertEquals("NOERROR; A 10.96.0.5", dns.summary("web.ns.svc.cluster.local A"));
+            assertEquals("NXDOMAIN", dns.summary("db.ns.svc.example.com A"));
+            assertEquals(
+                    "NXDOMAIN; CNAME db.ns.svc.example.com.",
+                    dns.summary("alias.ns.svc.cluster.local A"));
+            assertEquals(0, upstream.count("coredns_dns_requests_total"));
+        }
+    }
+
+    @Test
     void equalQueriesShareOneAndMismatchedResponsesAreIgnored() throws Exception {
         try (var dns = new LoopbackDns("cluster.local", PATIENT);
                 var upstream = new UdpPeer();

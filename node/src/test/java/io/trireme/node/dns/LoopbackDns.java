@@ -42,6 +42,7 @@ final class LoopbackDns implements AutoCloseable {
     final ServiceDirectory directory = new ServiceDirectory(node.context);
     final Forwarder forwarder;
     final InetSocketAddress address;
+    volatile boolean outsideNamesAllowed = true;
 
     private final EventLoopGroup loops =
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
@@ -57,7 +58,9 @@ final class LoopbackDns implements AutoCloseable {
         var zone = new ZoneCache(config, directory, new Random(1));
         // The clock stands still, so a client's rate is a number of queries.
         var rates = new QueryRates(config.address(), () -> 0);
-        responder = new Responder(new Resolver(zone, forwarder), metrics, rates);
+        responder =
+                new Responder(
+                        new Resolver(zone, forwarder, _ -> outsideNamesAllowed), metrics, rates);
         address = listen(loop, 20);
     }
 

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -122,7 +123,9 @@ final class MetadataGuardIT {
 
     @Test
     void allowingAccessDeletesTheRules() throws Exception {
-        open().close();
+        try (var _ = open()) {
+            eventually().until(() -> Files.exists(marker));
+        }
 
         MetadataGuard.disable(marker, node.namespace().commands());
 

@@ -220,7 +220,7 @@ final class PolicyEnforcerIT {
     }
 
     @Test
-    void dnsFailoverPassesAnEgressPolicy() throws Exception {
+    void dnsLeavesTheNodeOnlyIfAnEgressPolicyAllowsIt() throws Exception {
         TestHost node = cluster.node(1);
         node.namespace()
                 .run(
@@ -233,8 +233,19 @@ final class PolicyEnforcerIT {
 
         create(policy("deny", app("a") + ",`policyTypes`:[`Egress`]"));
 
-        eventually().until(() -> !otherPort.succeeds());
-        eventually().until(new Probe(a, cluster.node(2), DNS, true, 53)::succeeds);
+        eventually().until(() -> !otherPort.succeeds() && Files.exists(marker(1)));
+        var failover = new Probe(a, cluster.node(2), DNS, true, 53);
+        assertFalse(failover.succeeds());
+        first.close();
+        first = open(1, NEVER);
+        assertTrue(first.awaitPolicies(TestHost.LONG));
+        assertFalse(first.mayResolveOutsideNames(InetAddress.ofLiteral(a.ipv4())));
+        assertTrue(first.mayResolveOutsideNames(InetAddress.ofLiteral(b.ipv4())));
+
+        create(policy("dns", app("a") + ",`egress`:[{`ports`:[{`protocol`:`UDP`,`port`:53}]}]"));
+
+        eventually().until(failover::succeeds);
+        assertTrue(first.mayResolveOutsideNames(InetAddress.ofLiteral(a.ipv4())));
     }
 
     @Test
