@@ -25,6 +25,9 @@ public final class NodeAgentNames {
     /** The value of {@link #MAINTENANCE_ANNOTATION} that the Raft leader sets and removes. */
     public static final String MAINTENANCE_BY_OPERATION = "operation";
 
+    /** On a Node of an external cloud provider: the agent's addresses, separated by a comma. */
+    public static final String PROVIDED_IP_ANNOTATION = "alpha.kubernetes.io/provided-node-ip";
+
     /** The domain of {@link #kubeletName}. It exists only in certificates, not in DNS. */
     public static final String KUBELET_DOMAIN = ".kubelet.trireme.internal";
 

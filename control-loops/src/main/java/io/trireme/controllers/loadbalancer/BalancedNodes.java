@@ -1,12 +1,11 @@
 package io.trireme.controllers.loadbalancer;
 
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.NodeStatus;
 import io.trireme.api.names.IpAddress;
+import io.trireme.api.pod.NodeAddresses;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** The nodes to which a load balancer may send traffic. */
 final class BalancedNodes {
@@ -20,15 +19,8 @@ final class BalancedNodes {
         return labels == null || !labels.containsKey(EXCLUDE_LABEL);
     }
 
-    /** The InternalIPs; none for an excluded node. */
+    /** None for an excluded node. */
     static List<IpAddress> addresses(Node node) {
-        return Optional.ofNullable(node.getStatus())
-                .filter(_ -> includes(node))
-                .map(NodeStatus::getAddresses)
-                .orElse(List.of())
-                .stream()
-                .filter(one -> "InternalIP".equals(one.getType()) && one.getAddress() != null)
-                .flatMap(one -> IpAddress.find(one.getAddress()).stream())
-                .toList();
+        return includes(node) ? NodeAddresses.of(node).preferred() : List.of();
     }
 }

@@ -1,5 +1,7 @@
 package io.trireme.metrics.source;
 
+import io.trireme.api.names.NodeAgentNames;
+import io.trireme.api.pod.NodeAddresses;
 import io.trireme.api.quantity.Quantity;
 import io.trireme.metrics.usage.HollowUsage;
 
@@ -35,7 +37,10 @@ public sealed interface NodeSource {
         }
         String name = node.at("/metadata/name").asString("");
         var small = node.objectNode();
-        small.putObject("metadata").put("name", name);
+        small.putObject("metadata")
+                .put("name", name)
+                .putObject("annotations")
+                .put(NodeAgentNames.PROVIDED_IP_ANNOTATION, NodeAddresses.of(node).annotation());
         var smallStatus = small.putObject("status");
         smallStatus.set("daemonEndpoints", status.get("daemonEndpoints"));
         smallStatus.set("addresses", status.get("addresses"));

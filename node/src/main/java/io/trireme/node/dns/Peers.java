@@ -3,12 +3,13 @@ package io.trireme.node.dns;
 import io.fabric8.kubernetes.api.model.Node;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.dns.DnsRecordType;
+import io.trireme.api.io.IpLiteral;
+import io.trireme.api.pod.NodeAddresses;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
 import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
 import io.trireme.node.linux.IpFamily;
-import io.trireme.node.linux.IpPrefix;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -46,7 +47,7 @@ final class Peers {
                         false);
         nodes.addIndex(
                 BY_ADDRESS,
-                node -> internalIps(node).map(InetAddress::getHostAddress).distinct().toList());
+                node -> addresses(node).map(InetAddress::getHostAddress).distinct().toList());
     }
 
     /** Runs the callback when a node comes, goes, or changes its address or readiness. */
@@ -126,15 +127,12 @@ final class Peers {
                                                         && "True".equals(one.getStatus()));
         // The address of a hollow node is made up.
         boolean real = !"true".equals(node.getMetadata().getLabels().get("trireme.io/hollow"));
-        return internalIps(node)
+        return addresses(node)
                 .filter(address -> ready && real && IpFamily.of(address) == family)
                 .findFirst();
     }
 
-    private static Stream<InetAddress> internalIps(Node node) {
-        return Stream.ofNullable(node.getStatus())
-                .flatMap(status -> status.getAddresses().stream())
-                .filter(address -> "InternalIP".equals(address.getType()))
-                .flatMap(address -> IpPrefix.parseAddress(address.getAddress()).stream());
+    private static Stream<InetAddress> addresses(Node node) {
+        return NodeAddresses.of(node).preferred().stream().map(IpLiteral::toInet);
     }
 }

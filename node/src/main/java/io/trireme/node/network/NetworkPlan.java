@@ -54,7 +54,7 @@ record NetworkPlan(
         var planner = new Planner(self, links);
         // If two pod ranges overlap, the older node keeps its routes.
         nodes.stream()
-                .filter(node -> !node.name().equals(self.name()) && !node.addresses().isEmpty())
+                .filter(node -> !node.name().equals(self.name()))
                 .sorted(Comparator.comparing(NodeNetwork::created).thenComparing(NodeNetwork::name))
                 .forEach(planner::addPeer);
         serviceRanges.forEach(planner::addServiceRange);
@@ -139,6 +139,12 @@ record NetworkPlan(
         }
 
         void addPeer(NodeNetwork peer) {
+            if (peer.addresses().isEmpty()) {
+                if (!peer.podRanges().isEmpty()) {
+                    problems.add("node %s has no usable address".formatted(peer.name()));
+                }
+                return;
+            }
             peer.addresses().forEach(address -> nodeAddresses.add(IpPrefix.of(address)));
             var valid = new ArrayList<IpPrefix>();
             for (IpPrefix range : peer.podRanges()) {
@@ -202,7 +208,7 @@ record NetworkPlan(
             }
             Optional<InetAddress> underlay = peer.findAddress(IpFamily.of(primary.address()));
             if (underlay.isEmpty()) {
-                return Optional.of("the node has no InternalIP in the family of this node's");
+                return Optional.of("the node has no address in the family of this node's");
             }
             var tunnel = TunnelPeer.of(peer.name(), range, underlay.get());
             Optional<InetAddress> gateway = Optional.of(tunnel.gateway());

@@ -3,10 +3,10 @@ package io.trireme.node.network;
 import static java.util.Objects.requireNonNullElse;
 
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.NodeAddress;
 import io.fabric8.kubernetes.api.model.NodeSpec;
-import io.fabric8.kubernetes.api.model.NodeStatus;
+import io.trireme.api.io.IpLiteral;
 import io.trireme.api.names.PodNetworkMode;
+import io.trireme.api.pod.NodeAddresses;
 import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.IpPrefix;
 
@@ -19,7 +19,8 @@ import java.util.Optional;
  * The network facts of a Node. Values that cannot be parsed are left out.
  *
  * @param created the creation time in RFC 3339, which sorts as text
- * @param addresses the InternalIPs that other machines can reach; none for a hollow node
+ * @param podRanges none for a hollow node
+ * @param addresses those that other machines can reach, the best one first; none for a hollow node
  * @param alwaysTunnel whether its pods are reached through VXLAN within a subnet too
  */
 public record NodeNetwork(
@@ -33,11 +34,12 @@ public record NodeNetwork(
 
     public static NodeNetwork of(Node node) {
         Map<String, String> labels = requireNonNullElse(node.getMetadata().getLabels(), Map.of());
+        boolean hollow = labels.containsKey(HOLLOW_LABEL);
         return new NodeNetwork(
                 node.getMetadata().getName(),
                 requireNonNullElse(node.getMetadata().getCreationTimestamp(), ""),
-                podRanges(requireNonNullElse(node.getSpec(), new NodeSpec())),
-                labels.containsKey(HOLLOW_LABEL) ? List.of() : addresses(node.getStatus()),
+                hollow ? List.of() : podRanges(requireNonNullElse(node.getSpec(), new NodeSpec())),
+                hollow ? List.of() : addresses(node),
                 PodNetworkMode.TUNNEL_ALWAYS.equals(labels.get(PodNetworkMode.TUNNEL_LABEL)),
                 NodeEncryption.of(
                         requireNonNullElse(node.getMetadata().getAnnotations(), Map.of())));
@@ -59,12 +61,9 @@ public record NodeNetwork(
         return texts.stream().map(IpPrefix::parse).flatMap(Optional::stream).toList();
     }
 
-    private static List<InetAddress> addresses(NodeStatus status) {
-        return Optional.ofNullable(status).map(NodeStatus::getAddresses).orElse(List.of()).stream()
-                .filter(address -> "InternalIP".equals(address.getType()))
-                .map(NodeAddress::getAddress)
-                .map(IpPrefix::parseAddress)
-                .flatMap(Optional::stream)
+    private static List<InetAddress> addresses(Node node) {
+        return NodeAddresses.of(node).preferred().stream()
+                .map(IpLiteral::toInet)
                 .filter(
                         ip ->
                                 !ip.isLoopbackAddress()

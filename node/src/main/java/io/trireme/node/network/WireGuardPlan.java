@@ -76,7 +76,7 @@ record WireGuardPlan(
                             || key.equals(self.encryption().publicKey())) {
                         report.accept("it has the WireGuard key of another node");
                     } else if (endpoint.isEmpty()) {
-                        report.accept("it has no usable InternalIP in the family of this node's");
+                        report.accept("it has no usable address in the family of this node's");
                     } else {
                         peers.put(key.get(), new Peer(endpoint.get(), allowed));
                     }

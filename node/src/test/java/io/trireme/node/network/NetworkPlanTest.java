@@ -45,7 +45,7 @@ final class NetworkPlanTest {
     }
 
     @Test
-    void hollowAndLoopbackNodesAreIgnored() {
+    void nodesWithoutAUsableAddressAreReportedUnlessHollow() {
         Node hollow = node("hollow", "10.244.1.0/24", "192.168.1.2");
         hollow.getMetadata().setLabels(Map.of("trireme.io/hollow", "true"));
 
@@ -56,8 +56,25 @@ final class NetworkPlanTest {
                         node("new", "10.244.3.0/24"));
 
         assertEquals(List.of(), routes(plan));
-        assertEquals(List.of(), plan.problems());
+        assertEquals(
+                List.of("node loopback has no usable address", "node new has no usable address"),
+                plan.problems());
         assertEquals(List.of(ip("192.168.1.1")), plan.nodeAddresses());
+    }
+
+    @Test
+    void nodeKeepsItsRouteWhenTheCloudListsItsAddressAsExternal() {
+        Node onlyPublic = node("a", "10.244.1.0/24", "192.168.1.2");
+        Node both = node("b", "10.244.2.0/24", "10.0.0.3", "192.168.1.3");
+        both.getMetadata()
+                .setAnnotations(Map.of("alpha.kubernetes.io/provided-node-ip", "192.168.1.3"));
+        for (Node node : List.of(onlyPublic, both)) {
+            node.getStatus().getAddresses().getLast().setType("ExternalIP");
+        }
+
+        assertEquals(
+                List.of("254 10.244.1.0/24 192.168.1.2 eth0", "254 10.244.2.0/24 192.168.1.3 eth0"),
+                routes(plan(onlyPublic, both)));
     }
 
     @Test
@@ -80,7 +97,7 @@ final class NetworkPlanTest {
                         "node a, pod range 10.244.1.128/25: it overlaps the pod range of another node",
                         "node b, pod range 192.168.0.0/16: it contains the address of a node",
                         "node c, pod range 10.244.3.0/24: the node has the same address as this one",
-                        "node d, pod range 10.244.4.0/24: the node has no InternalIP in the family of this node's"),
+                        "node d, pod range 10.244.4.0/24: the node has no address in the family of this node's"),
                 plan.problems());
     }
 

@@ -5,6 +5,7 @@ import io.trireme.api.GroupResource;
 import io.trireme.api.names.IpAddress;
 import io.trireme.api.nodeclaim.NodeClaim;
 import io.trireme.api.pem.Pem;
+import io.trireme.api.pod.NodeAddresses;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiHandler;
@@ -121,9 +122,8 @@ public final class JoinRoutes {
         var existing = objects.find(new GroupResource("", "nodes"), "", machine.name());
         var taken =
                 existing.stream()
-                        .flatMap(node -> node.path("status").path("addresses").valueStream())
-                        .filter(one -> one.path("type").asString("").equals("InternalIP"))
-                        .map(one -> one.path("address").asString(""))
+                        .flatMap(node -> NodeAddresses.of(node).preferred().stream())
+                        .map(IpAddress::canonical)
                         .toList();
         // This only reports early; the CSR's approval decides. A server creates its own token.
         boolean mayTakeOver =

@@ -4,6 +4,7 @@ import static io.trireme.deploy.images.ImageSourcesPlan.text;
 
 import io.trireme.api.GroupResource;
 import io.trireme.api.names.IpAddress;
+import io.trireme.api.pod.NodeAddresses;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.text.Sha256;
@@ -122,11 +123,8 @@ public final class ImageSourcesRoute {
 
     private static Optional<ImageSources.Peer> findPeer(JsonNode node) {
         int port = node.at("/status/daemonEndpoints/kubeletEndpoint/Port").asInt(0);
-        return node.at("/status/addresses")
-                .valueStream()
-                .filter(address -> text(address.path("type")).equals("InternalIP"))
-                .map(address -> text(address.path("address")))
-                .filter(address -> IpAddress.findStrict(address).isPresent())
+        return NodeAddresses.of(node).preferred().stream()
+                .map(IpAddress::canonical)
                 .filter(_ -> port > 0 && port <= 65535)
                 .findFirst()
                 .map(

@@ -2,6 +2,7 @@ package io.trireme.api.kinds.core;
 
 import io.trireme.api.codec.Json;
 import io.trireme.api.codec.SelectedFields;
+import io.trireme.api.names.NodeAgentNames;
 import io.trireme.api.names.PodNetworkMode;
 
 import tools.jackson.databind.JsonNode;
@@ -13,8 +14,8 @@ import java.util.List;
 /**
  * The fields of a Node that other nodes need for routes, WireGuard, DNS and their probes.
  *
- * <p>Released agents depend on each field. An agent that needs another one must ask for a view of
- * another name, since a server sends whole Nodes for a name that it does not know.
+ * <p>Released agents depend on each field. An agent that cannot do without another one must ask for
+ * a view of another name, since a server sends whole Nodes for a name that it does not know.
  */
 public final class NodePeerView {
     /** The query parameter by which a watch of Nodes asks for a view. */
@@ -38,6 +39,10 @@ public final class NodePeerView {
                                     "annotations",
                                     PodNetworkMode.CLUSTER_CIDR_ANNOTATION),
                             List.of("metadata", "annotations", PodNetworkMode.KEY_ANNOTATION),
+                            List.of(
+                                    "metadata",
+                                    "annotations",
+                                    NodeAgentNames.PROVIDED_IP_ANNOTATION),
                             List.of("spec", "podCIDR"),
                             List.of("spec", "podCIDRs"),
                             List.of("status", "addresses"),

@@ -2,6 +2,7 @@ package io.trireme.apiserver.registry.connect;
 
 import io.trireme.api.GroupResource;
 import io.trireme.api.names.NodeAgentNames;
+import io.trireme.api.pod.NodeAddresses;
 import io.trireme.apiserver.registry.admission.LiveReader;
 import io.trireme.apiserver.registry.object.Failures;
 import io.trireme.apiserver.registry.object.ObjectMeta;
@@ -78,6 +79,11 @@ final class Kubelets {
     }
 
     private static String address(KubeletConfig config, ObjectNode node) {
+        // The cloud chooses the type of the address that the kubelet listens on.
+        var provided = NodeAddresses.of(node).provided();
+        if (!provided.isEmpty()) {
+            return provided.getFirst().canonical();
+        }
         var addresses = node.path("status").path("addresses");
         for (String type : config.addressTypes()) {
             for (var address : addresses) {

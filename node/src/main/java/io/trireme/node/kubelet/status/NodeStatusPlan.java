@@ -16,6 +16,7 @@ import io.fabric8.kubernetes.api.model.NodeStatus;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Taint;
+import io.trireme.api.names.NodeAgentNames;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.KubeletConfig;
@@ -66,7 +67,7 @@ record NodeStatusPlan(
     /** A cloud controller manager keeps the addresses that this annotation names. */
     private Map<String, String> annotations() {
         return config.cloud().external()
-                ? Map.of("alpha.kubernetes.io/provided-node-ip", String.join(",", addresses))
+                ? Map.of(NodeAgentNames.PROVIDED_IP_ANNOTATION, String.join(",", addresses))
                 : Map.of();
     }
 
