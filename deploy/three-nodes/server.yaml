@@ -59,6 +59,9 @@ api-advertise: 192.0.2.11:6443
 # Names and addresses that the server adds to its API certificate, if it has the CA's key.
 # tls-san: [k8s.example.org]
 
+# Declares that clients reach the API through your load balancer. HA level 3 needs this, or a virtual IP.
+# api-load-balanced: true
+
 # The API server's connection limit. Each node uses one or two connections, and each connection takes up to 40 KiB
 # of heap. Excess connections are closed at once and counted (trireme_apiserver_connections_refused_total). Size it
 # so that a single server can serve all nodes, and keep the unit's LimitNOFILE higher. The default follows the heap.

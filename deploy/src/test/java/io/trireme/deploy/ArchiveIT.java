@@ -72,9 +72,13 @@ final class ArchiveIT {
         try (var server = Server.start(cluster)) {
             await().atMost(LIMIT)
                     .until(
-                            () ->
-                                    run("status", "--dir=" + old)
-                                            .matches("(?s).*newest off-site change: \\d+ s ago.*"));
+                            () -> {
+                                var status = new CommandRun();
+                                var _ = status.run("status", "--dir=" + old);
+                                return status.out
+                                        .toString()
+                                        .matches("(?s).*newest off-site change: \\d+ s ago.*");
+                            });
             server.call("POST", SECRETS, "{'metadata':{'name':'s'},'data':{'a':'b2xk'}}");
             for (int i = 0; i < 200; i++) {
                 String name = "m" + random.nextInt(15);

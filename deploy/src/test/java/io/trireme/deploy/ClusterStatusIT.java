@@ -132,6 +132,7 @@ final class ClusterStatusIT {
         servers.remove(names.getLast()).close();
         events.awaitLine(event -> is(event, "quorum-lost"));
         agesKeepGrowing(survivor, leader);
+        assertEquals("unavailable", get(survivor, CLUSTER).at("/verdict/health").asString());
         authorizes(survivor, operator, other);
         assertEquals(2, Collections.frequency(statesThrough(survivor, operator), State.DOWN));
 
@@ -164,6 +165,11 @@ final class ClusterStatusIT {
                                     4, document.at("/level/reached").asInt(), document::toString);
                             assertEquals(1, document.at("/quorum/failuresTolerated").asInt());
                             assertEquals(3, document.path("leaders").size());
+                            assertEquals(
+                                    "healthy",
+                                    document.at("/verdict/health").asString(),
+                                    document::toString);
+                            assertEquals("any", document.at("/stop/answer").asString());
                             for (JsonNode server : document.path("servers")) {
                                 assertTrue(server.path("safeToStop").asBoolean(), server::toString);
                                 assertTrue(

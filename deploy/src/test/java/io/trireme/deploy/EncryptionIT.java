@@ -99,7 +99,7 @@ final class EncryptionIT {
         Files.delete(keyFile);
         try (var server = Server.start(cluster)) {
             // Wait for the first backup: a rotation does not erase the plaintext in a backup.
-            await().atMost(LIMIT).until(() -> said("status", dir).contains("HA level 1 of 6"));
+            await().atMost(LIMIT).until(() -> said("status", dir).contains("Level 1 needs a copy"));
             server.writeCanaries();
             await().atMost(LIMIT)
                     .until(() -> said("status", dir).contains("not encrypted at rest"));

@@ -180,8 +180,16 @@ final class ReleasedDataIT {
                     release.file("v1-" + route + ".json"), api.get("/trireme/v1/" + route));
         }
         var status = new CommandRun();
+        // The balancer and the stored cluster's node do not run here.
         assertEquals(
-                0, status.run("status", "-o", "json", "--dir=" + directory), status.out::toString);
+                1, status.run("status", "-o", "json", "--dir=" + directory), status.out::toString);
+        for (JsonNode problem : JSON.readTree(status.out.toString()).path("problems")) {
+            assertTrue(
+                    problem.path("severity").asString().equals("warning")
+                            || Set.of("process-down", "node-not-ready")
+                                    .contains(problem.path("id").asString()),
+                    problem::toString);
+        }
         assertFieldsKept(release.file("status.json"), status.out.toString());
         release.assertKept(
                 "metrics.txt",

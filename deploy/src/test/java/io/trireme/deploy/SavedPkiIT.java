@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.api.pem.Pem;
+import io.trireme.deploy.cluster.ClusterProcesses;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.pki.EncryptionKey;
 
@@ -36,6 +37,7 @@ final class SavedPkiIT {
     void serverStartsAndCommandsReachBothOfItsPorts() throws Exception {
         var cluster = LocalCluster.forThisProcess(directory, 1);
         cluster.processes().register("server-1", ProcessHandle.current());
+        cluster.processes().register(ClusterProcesses.BALANCER, ProcessHandle.current());
         var config = cluster.configuration("server-1");
         try (var files = Files.newDirectoryStream(config.pkiDir(), "*.{crt,key,pub}")) {
             for (Path file : files) {

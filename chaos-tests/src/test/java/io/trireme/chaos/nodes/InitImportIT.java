@@ -81,7 +81,7 @@ final class InitImportIT {
             String printed = succeed(machines, init + " --timeout=20m");
 
             assertTrue(printed.contains("No check failed.\n"), printed);
-            assertTrue(printed.contains("HA level 1 of 6.\nLevel 2 needs three"), printed);
+            assertTrue(printed.contains("HA level 0 of 6.\nLevel 1 needs a copy"), printed);
             assertEquals(
                     "", succeed(machines, "find /var/lib -maxdepth 1 -name 'trireme-import*'"));
             String server =

@@ -270,7 +270,7 @@ final class SystemdInstallIT {
         assertEquals("/var/lib/trireme-volumes", succeed(SECOND, "set +e\n" + InstallIT.LEFTOVERS));
         assertEquals("", succeed(SECOND, "systemctl list-units --no-legend 'kubepods*'"));
         assertEquals("node/machine-1\nnode/machine-3", succeed(FIRST, "kubectl get nodes -o name"));
-        succeed(FIRST, "trireme status --timeout=60s");
+        await().untilAsserted(() -> succeed(FIRST, "trireme status --timeout=60s"));
         succeed(SECOND, "apt-get purge -y trireme; test ! -e /opt/trireme");
     }
 

@@ -22,8 +22,18 @@ public record ArchiveStatusSource(Supplier<ArchiveStatus> own) implements Status
 
     @Override
     public void addToReport(ObjectNode report) {
-        report.withObjectProperty("backups")
-                .set("archive", ServerReports.JSON.valueToTree(own.get()));
+        ArchiveStatus status = own.get();
+        boolean uploading =
+                status.offSite()
+                        .filter(
+                                one ->
+                                        one.uploader()
+                                                && one.newest().isPresent()
+                                                && one.problem().isEmpty())
+                        .isPresent();
+        ObjectNode backups = report.withObjectProperty("backups");
+        backups.set("archive", ServerReports.JSON.valueToTree(status));
+        backups.withObjectProperty("copies").put("uploading", uploading);
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.trireme.deploy.backup;
 
 import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.apiserver.metrics.PrometheusText;
+import io.trireme.deploy.backup.Disks.Volume;
+import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.BackupSettings;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.report.Problem;
@@ -58,6 +60,8 @@ public final class ScheduledBackups implements MetricSource, StatusSource, AutoC
     private volatile int retention;
     private volatile boolean sealed;
     private volatile boolean failing;
+    private volatile boolean apart;
+    private volatile boolean archiveApart;
     private volatile boolean closed;
 
     ScheduledBackups(ServerConfig config, BackupTask task, InstantSource clock) {
@@ -137,6 +141,7 @@ public final class ScheduledBackups implements MetricSource, StatusSource, AutoC
             if (earlier.isEmpty()) {
                 return Duration.ZERO;
             }
+            locateCopies();
             for (var backup : earlier) {
                 if (!backup.time().isAfter(clock.instant())) {
                     sealed = Files.exists(RestorePoint.secretsFile(backup.file()));
@@ -177,6 +182,7 @@ public final class ScheduledBackups implements MetricSource, StatusSource, AutoC
     private Path take(Instant now) throws IOException {
         Path file = task.run(now);
         sealed = seal(file);
+        locateCopies();
         lastSuccess = now;
         failing = false;
         log.atInfo().addKeyValue("file", file).log("backup written and verified");
@@ -186,6 +192,32 @@ public final class ScheduledBackups implements MetricSource, StatusSource, AutoC
             fail("cannot delete old backups", e);
         }
         return file;
+    }
+
+    /** Runs with a backup, since the status must not wait for a file server. */
+    private void locateCopies() {
+        apart = isApart(config.backups().directory());
+        archiveApart =
+                config.backups()
+                        .archive()
+                        .offSite()
+                        .filter(
+                                url ->
+                                        !(url instanceof ArchiveUrl.Directory(Path path))
+                                                || isApart(path))
+                        .isPresent();
+    }
+
+    private boolean isApart(Path copy) {
+        try {
+            return Disks.SYSTEM.areApart(Volume.of(copy), Volume.of(config.dataDir()));
+        } catch (IOException e) {
+            log.atInfo()
+                    .addKeyValue("directory", copy)
+                    .addKeyValue("reason", e)
+                    .log("cannot tell whether a copy is on another disk than the store");
+            return false;
+        }
     }
 
     private boolean seal(Path backup) {
@@ -230,7 +262,10 @@ public final class ScheduledBackups implements MetricSource, StatusSource, AutoC
         report.withObjectProperty("backups")
                 .put("scheduled", isScheduled())
                 .put("failing", failing)
-                .put("last", findLast().map(Instant::toString).orElse(null));
+                .put("last", findLast().map(Instant::toString).orElse(null))
+                .withObjectProperty("copies")
+                .put("apart", apart)
+                .put("archiveApart", archiveApart);
     }
 
     @Override

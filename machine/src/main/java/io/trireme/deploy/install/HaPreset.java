@@ -4,6 +4,7 @@ import io.trireme.deploy.config.CertificateNames;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.config.VirtualIpSettings;
 
 import java.io.IOException;
 import java.util.Optional;
@@ -39,7 +40,9 @@ public final class HaPreset {
         if (!config.scheduler().enabled()) {
             throw conflict("disable-scheduler", "the built-in scheduler");
         }
-        return ha;
+        return config.virtualIp().ip().isPresent()
+                ? ha
+                : ha.withDefault(VirtualIpSettings.LOAD_BALANCED, "true");
     }
 
     private static ConfigException conflict(String key, String need) {

@@ -4,6 +4,7 @@ import io.trireme.api.names.IpAddress;
 import io.trireme.api.names.Names;
 import io.trireme.deploy.config.CertificateNames;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.VirtualIpSettings;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -55,7 +56,10 @@ public record MachineSpec(
     String options() {
         var words = new ArrayList<>(List.of("--name", name, "--address", address));
         names.forEach(one -> words.add("--tls-san " + one));
-        settings.forEach((key, value) -> words.add("--set " + key + "=" + value));
+        // `init --ha` adds this key, and must stay repeatable on a machine that 0.4.0 set up.
+        settings.entrySet().stream()
+                .filter(one -> !one.getKey().equals(VirtualIpSettings.LOAD_BALANCED))
+                .forEach(one -> words.add("--set " + one.getKey() + "=" + one.getValue()));
         agentArguments.forEach(one -> words.add("--agent-arg=" + one));
         return String.join(" ", words)
                 + (server ? "" : " --agent-only")

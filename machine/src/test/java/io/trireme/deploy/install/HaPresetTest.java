@@ -1,6 +1,7 @@
 package io.trireme.deploy.install;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -50,6 +51,16 @@ final class HaPresetTest {
     void choiceThatLowersTheLevelIsRejected(String name, String setting, String expected) {
         var e = assertThrows(ConfigException.class, () -> HaPreset.apply(spec(name, setting)));
         assertTrue(e.getMessage().contains(expected), e.getMessage());
+    }
+
+    @Test
+    void onlyThePresetDeclaresACertificateNameToBeALoadBalancer() throws IOException {
+        MachineSpec plain = spec("lb.example", "node-failover=fast");
+        MachineSpec ha = HaPreset.apply(plain);
+
+        assertFalse(ServerSettings.chosen(plain).validate().virtualIp().loadBalanced());
+        assertTrue(ServerSettings.chosen(ha).validate().virtualIp().loadBalanced());
+        assertEquals(plain.options(), ha.options());
     }
 
     @Test

@@ -209,7 +209,7 @@ record ClusterDocument(
     }
 
     private int level(ObjectNode into) {
-        var levels = HaLevels.of(HaLevels.Facts.of(view, nodes), nodeLoss);
+        var levels = HaLevels.of(HaLevels.Facts.of(view, nodes, local), nodeLoss);
         ArrayNode list =
                 into.put("reached", levels.reached())
                         .put("next", levels.next().orElse(null))

@@ -176,7 +176,8 @@ final class ClusterObserver implements AutoCloseable {
     ObjectNode document(ClusterView view, Duration limit) throws InterruptedException {
         NodeCounts counts = nodes.counts();
         boolean decisive =
-                HaLevels.of(HaLevels.Facts.of(view, counts)).reached() >= HaLevels.MACHINE_LOSS;
+                HaLevels.of(HaLevels.Facts.of(view, counts, own.isLocal())).reached()
+                        >= HaLevels.MACHINE_LOSS;
         return new ClusterDocument(
                         view,
                         store.clusterVersion(),

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The levels of high availability that configuration and present state provide for. Pure. A server
- * cannot see whether clients use a balancer, so that is not checked.
+ * The levels of high availability that configuration and present state provide for. Pure. A level
+ * claims only what a server can see, or what the operator has declared.
  *
  * @param levels from 0 to 6; none above the first unmet one is met
  */
@@ -26,6 +26,8 @@ record HaLevels(List<Level> levels) {
      *
      * @param backups whether a server takes scheduled backups, has one, and its last attempt did
      *     not fail
+     * @param secondCopy whether the data is also on another machine or disk
+     * @param oneAddress whether clients have a virtual IP or a load balancer
      * @param schedulers the servers that run the built-in scheduler
      * @param realNodes the ready nodes that are not hollow and can start pods
      * @param fastFailover whether all servers have {@code node-failover: fast}
@@ -34,6 +36,8 @@ record HaLevels(List<Level> levels) {
      */
     record Facts(
             boolean backups,
+            boolean secondCopy,
+            boolean oneAddress,
             int voters,
             int failuresTolerated,
             int servers,
@@ -42,18 +46,35 @@ record HaLevels(List<Level> levels) {
             boolean fastFailover,
             boolean upgradable,
             boolean renewable) {
-        static Facts of(ClusterView view, NodeCounts nodes) {
+        /**
+         * @param local whether each server counts as a machine, wherever it runs
+         */
+        static Facts of(ClusterView view, NodeCounts nodes, boolean local) {
             List<ServerView> healthy = view.servers().stream().filter(view::isHealthy).toList();
             List<ServerReport.Details> known =
                     view.reachable().flatMap(server -> server.details().stream()).toList();
             boolean upgradable = view.servers().stream().noneMatch(ServerView::isFirstRelease);
-            return new Facts(
+            List<ServerReport.Backups> backups =
                     known.stream()
-                            .anyMatch(
-                                    one ->
-                                            one.backups().scheduled()
-                                                    && one.backups().last().isPresent()
-                                                    && !one.backups().failing()),
+                            .map(ServerReport.Details::backups)
+                            .filter(ServerReport.Backups::haveSucceeded)
+                            .toList();
+            long machines =
+                    view.reachable()
+                            .filter(
+                                    server ->
+                                            server.votes()
+                                                    && server.raft().orElseThrow().index() > 0)
+                            .map(server -> local ? server.name() : server.host())
+                            .distinct()
+                            .count();
+            return new Facts(
+                    !backups.isEmpty(),
+                    machines > 1
+                            || backups.stream()
+                                    .flatMap(one -> one.copies().stream())
+                                    .anyMatch(ServerReport.Copies::surviveTheDisk),
+                    known.stream().allMatch(one -> one.setup().oneAddress().orElse(true)),
                     view.voters(),
                     view.failuresTolerated(),
                     healthy.size(),
@@ -86,19 +107,9 @@ record HaLevels(List<Level> levels) {
         return ofOwnConditions(
                 List.of(
                         new Level(0, "survives a restart", Optional.empty()),
-                        level(
-                                1,
-                                "survives data loss, by a backup",
-                                facts.backups()
-                                        ? ""
-                                        : "scheduled backups that have succeeded (backup-interval, backup-dir)"),
+                        level(1, "survives data loss, by a backup", backups(facts)),
                         level(2, "survives the loss of a store member", store(facts)),
-                        level(
-                                3,
-                                "survives the loss of an API server",
-                                facts.servers() >= SERVERS_MIN
-                                        ? ""
-                                        : "three ready API servers, and has " + facts.servers()),
+                        level(3, "survives the loss of an API server", api(facts)),
                         level(
                                 4,
                                 "survives the loss of a leader",
@@ -132,6 +143,24 @@ record HaLevels(List<Level> levels) {
                 missing.isEmpty()
                         ? Optional.empty()
                         : Optional.of("Level %d needs %s.".formatted(level, missing)));
+    }
+
+    private static String backups(Facts facts) {
+        if (!facts.backups()) {
+            return "scheduled backups that have succeeded (backup-interval, backup-dir)";
+        }
+        return facts.secondCopy()
+                ? ""
+                : "a copy on another machine or disk: a second server, archive-url, or backup-dir on another disk";
+    }
+
+    private static String api(Facts facts) {
+        if (facts.servers() < SERVERS_MIN) {
+            return "three ready API servers, and has " + facts.servers();
+        }
+        return facts.oneAddress()
+                ? ""
+                : "one address for the API: api-virtual-ip, or your own load balancer (trireme config set api-load-balanced=true)";
     }
 
     private static String store(Facts facts) {

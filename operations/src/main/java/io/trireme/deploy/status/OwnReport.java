@@ -131,7 +131,11 @@ public final class OwnReport {
                         config.scheduler().enabled(),
                         config.controllers().failover().fastGracePeriod().isPresent(),
                         settings,
-                        build.get()),
+                        build.get(),
+                        Optional.of(
+                                local
+                                        || config.virtualIp().ip().isPresent()
+                                        || config.virtualIp().loadBalanced())),
                 ReportExchange.fromTree(
                         supplied.required("certificates"), ServerReport.Certificates.class),
                 ReportExchange.fromTree(supplied.required("backups"), ServerReport.Backups.class),

@@ -63,14 +63,16 @@ record ServerReport(String name, int version, Raft raft, Optional<Details> detai
      * @param scheduler whether it runs the built-in scheduler
      * @param settings empty from an older server
      * @param build empty from an older server
+     * @param oneAddress whether it has a virtual IP or a load balancer; empty from an older server
      */
     record Setup(
             boolean scheduler,
             boolean fastFailover,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SettingsReport> settings,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RunningBuild> build) {
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RunningBuild> build,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> oneAddress) {
         Setup(boolean scheduler, boolean fastFailover) {
-            this(scheduler, fastFailover, Optional.empty(), Optional.empty());
+            this(scheduler, fastFailover, Optional.empty(), Optional.empty(), Optional.empty());
         }
     }
 
@@ -91,14 +93,33 @@ record ServerReport(String name, int version, Raft raft, Optional<Details> detai
     /**
      * @param failing whether the last attempt failed
      * @param archive read only by the archive; empty from an older server
+     * @param copies empty from an older server
      */
     record Backups(
             boolean scheduled,
             boolean failing,
             Optional<Instant> last,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ObjectNode> archive) {
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ObjectNode> archive,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Copies> copies) {
         Backups(boolean scheduled, boolean failing, Optional<Instant> last) {
-            this(scheduled, failing, last, Optional.empty());
+            this(scheduled, failing, last, Optional.empty(), Optional.empty());
+        }
+
+        boolean haveSucceeded() {
+            return scheduled && last.isPresent() && !failing;
+        }
+    }
+
+    /**
+     * The copies that a server keeps away from its store's disk.
+     *
+     * @param apart whether {@code backup-dir} is on another disk or machine
+     * @param archiveApart whether {@code archive-url} is
+     * @param uploading whether this server uploads to {@code archive-url}, with success
+     */
+    record Copies(boolean apart, boolean archiveApart, boolean uploading) {
+        boolean surviveTheDisk() {
+            return apart || (archiveApart && uploading);
         }
     }
 }

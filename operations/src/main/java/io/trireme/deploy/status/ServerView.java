@@ -45,6 +45,11 @@ record ServerView(
         return currentDetails().flatMap(ServerReport.Details::health).orElse(HealthFindings.NONE);
     }
 
+    /** The host of its peer address. */
+    String host() {
+        return member.address().replaceFirst(":\\d+$", "");
+    }
+
     boolean votes() {
         return !member.learner();
     }

@@ -143,6 +143,23 @@ final class ClusterWarningsTest {
     }
 
     @Test
+    void onlyServerIsAtLevelOneWhileItsUploadsSucceed() {
+        cluster.servers.keySet().retainAll(List.of("s1"));
+        cluster.server("s1").backups =
+                new Backups(
+                        true,
+                        false,
+                        Optional.of(TestView.START),
+                        Optional.empty(),
+                        Optional.of(new ServerReport.Copies(false, true, false)));
+        upload("s1", 1, "");
+        assertEquals(1, served.json().at("/level/reached").asInt());
+
+        upload("s1", 1, "AccessDenied");
+        assertEquals(0, served.json().at("/level/reached").asInt());
+    }
+
+    @Test
     void deadUploaderIsNotJudgedOnceAnotherUploads() {
         upload("s3", 300, "");
         cluster.server("s3").contact = Contact.REFUSED;

@@ -49,6 +49,8 @@ final class HaLevelsTest {
                 HaLevels.of(
                         new HaLevels.Facts(
                                 flags.contains("b"),
+                                true,
+                                true,
                                 voters,
                                 tolerated,
                                 servers,
@@ -72,10 +74,71 @@ final class HaLevelsTest {
                                         next));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "false, false, false, 0",
+        "true, false, false, 1",
+        "false, true, true, 1",
+        "false, true, false, 0",
+        "false, false, true, 0"
+    })
+    void onlyServerNeedsACopyAwayFromItsDisk(
+            boolean apart, boolean archiveApart, boolean uploading, int level) {
+        var cluster = new TestView();
+        cluster.servers.keySet().retainAll(List.of("s1"));
+        cluster.server("s1").backups =
+                new ServerReport.Backups(
+                        true,
+                        false,
+                        Optional.of(TestView.START),
+                        Optional.empty(),
+                        Optional.of(new ServerReport.Copies(apart, archiveApart, uploading)));
+
+        assertEquals(level, levels(cluster, false).reached());
+    }
+
+    @Test
+    void anotherServerIsACopyOnlyWhileItResponds() {
+        var cluster = withBackup();
+        cluster.server("s3").contact = ServerView.Contact.REFUSED;
+        assertEquals(1, levels(cluster, false).reached());
+
+        cluster.server("s2").contact = ServerView.Contact.SILENT;
+        assertTrue(levels(cluster, false).next().orElseThrow().startsWith("Level 1 needs a copy"));
+    }
+
+    @Test
+    void serversOfOneMachineAreCopiesOnlyInALocalCluster() {
+        var cluster = withBackup();
+        cluster.servers.values().forEach(server -> server.host = Optional.of("192.0.2.1"));
+
+        assertEquals(0, levels(cluster, false).reached());
+        assertEquals(4, levels(cluster, true).reached());
+    }
+
+    @Test
+    void levelThreeNeedsOneAddressOnEveryServerThatReportsOnIt() {
+        var cluster = withBackup();
+        cluster.server("s1").oneAddress = Optional.of(true);
+        assertEquals(4, levels(cluster, false).reached());
+
+        cluster.server("s3").oneAddress = Optional.of(false);
+        assertTrue(
+                levels(cluster, false)
+                        .next()
+                        .orElseThrow()
+                        .startsWith("Level 3 needs one address"));
+    }
+
+    private static HaLevels levels(TestView cluster, boolean local) {
+        return HaLevels.of(HaLevels.Facts.of(cluster.view(), NODES, local));
+    }
+
     @Test
     void onlyLevelFiveClaimsToSurviveALostMachine() {
         var levels =
-                HaLevels.of(new HaLevels.Facts(true, 1, 0, 1, 1, 0, false, true, true)).levels();
+                HaLevels.of(new HaLevels.Facts(true, true, true, 1, 0, 1, 1, 0, false, true, true))
+                        .levels();
 
         assertEquals("survives data loss, by a backup", levels.get(1).name());
         assertEquals("survives the loss of a machine", levels.get(5).name());
@@ -86,7 +149,7 @@ final class HaLevelsTest {
         var cluster = withBackup();
         cluster.server("s3").contact = ServerView.Contact.REFUSED;
 
-        var levels = HaLevels.of(HaLevels.Facts.of(cluster.view(), NODES)).levels();
+        var levels = HaLevels.of(HaLevels.Facts.of(cluster.view(), NODES, false)).levels();
 
         assertEquals(Optional.of("Level 4 needs level 2."), levels.get(4).needs());
         assertEquals(Optional.of("Level 6 needs level 2."), levels.get(6).needs());
@@ -96,15 +159,15 @@ final class HaLevelsTest {
     void serverOfTheFirstReleaseHasNoFastFailover() {
         var cluster = withBackup();
         cluster.servers.values().forEach(server -> server.fastFailover = true);
-        assertEquals(6, HaLevels.of(HaLevels.Facts.of(cluster.view(), NODES)).reached());
+        assertEquals(6, HaLevels.of(HaLevels.Facts.of(cluster.view(), NODES, false)).reached());
 
         cluster.server("s3").version = 1;
-        assertEquals(4, HaLevels.of(HaLevels.Facts.of(cluster.view(), NODES)).reached());
+        assertEquals(4, HaLevels.of(HaLevels.Facts.of(cluster.view(), NODES, false)).reached());
     }
 
     @Test
     void nodeWhoseLossWouldDoHarmKeepsTheClusterAtLevelFour() {
-        var facts = new HaLevels.Facts(true, 3, 1, 3, 3, 3, true, true, true);
+        var facts = new HaLevels.Facts(true, true, true, 3, 1, 3, 3, 3, true, true, true);
 
         var levels = HaLevels.of(facts, Optional.of("a second replica"));
 

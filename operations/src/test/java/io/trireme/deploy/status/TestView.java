@@ -35,6 +35,8 @@ final class TestView {
         Contact contact = Contact.REACHABLE;
         boolean learner;
         boolean fastFailover;
+        Optional<Boolean> oneAddress = Optional.empty();
+        Optional<String> host = Optional.empty();
         boolean reported = true;
         int version = 2;
         String role = "follower";
@@ -59,7 +61,12 @@ final class TestView {
                             Optional.of("https://" + name + ":6443"),
                             uptime,
                             notReady,
-                            new ServerReport.Setup(true, fastFailover),
+                            new ServerReport.Setup(
+                                    true,
+                                    fastFailover,
+                                    Optional.empty(),
+                                    Optional.empty(),
+                                    oneAddress),
                             certificates,
                             backups,
                             writes,
@@ -75,7 +82,7 @@ final class TestView {
 
         private ServerView view(String name) {
             return new ServerView(
-                    new Member(name, name + ":2380", Optional.empty(), learner),
+                    new Member(name, host.orElse(name) + ":2380", Optional.empty(), learner),
                     contact,
                     switch (contact) {
                         case REACHABLE -> "";

@@ -39,6 +39,7 @@ public final class ConfigKeys {
                     AdmissionSettings.FILE,
                     AdmissionSettings.PLUGINS,
                     CertificateNames.KEY,
+                    VirtualIpSettings.LOAD_BALANCED,
                     "archive-upload-interval",
                     "node-fence",
                     "pod-network");
@@ -107,7 +108,7 @@ public final class ConfigKeys {
                 keys,
                 new Key(Scope.CLUSTER, ""),
                 """
-                self-repair self-repair-interval api-connections-max tls-san
+                self-repair self-repair-interval api-connections-max api-load-balanced tls-san
                 quota-backend-bytes auto-compaction-mode auto-compaction-retention upgrade-finish-after
                 backup-interval backup-retention
                 archive-retention archive-max-bytes archive-url archive-url-retention archive-rehearsal-interval

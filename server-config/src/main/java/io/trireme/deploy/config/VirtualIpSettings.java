@@ -7,13 +7,25 @@ import java.net.InetAddress;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The address that one ready server holds for the API; empty for none. */
-public record VirtualIpSettings(Optional<IpAddress> ip) {
+/**
+ * The settings that give the API one address for all servers.
+ *
+ * @param ip the address that one ready server holds; empty for none
+ * @param loadBalanced whether the operator has declared a load balancer, which no server can see
+ */
+public record VirtualIpSettings(Optional<IpAddress> ip, boolean loadBalanced) {
     public static final String KEY = "api-virtual-ip";
+    public static final String LOAD_BALANCED = "api-load-balanced";
     static final VirtualIpSettings NONE = new VirtualIpSettings(Optional.empty());
 
+    /** Without a load balancer. */
+    public VirtualIpSettings(Optional<IpAddress> ip) {
+        this(ip, false);
+    }
+
     static VirtualIpSettings load(Settings settings) {
-        return new VirtualIpSettings(settings.findText(KEY).map(VirtualIpSettings::parse));
+        return new VirtualIpSettings(
+                settings.findText(KEY).map(VirtualIpSettings::parse), settings.flag(LOAD_BALANCED));
     }
 
     private static IpAddress parse(String text) {
