@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -62,13 +63,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import tools.jackson.databind.JsonNode;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.Writer;
 import java.net.InetAddress;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -570,6 +578,58 @@ final class AgentIT {
         assertNameInUse(
                 "taken",
                 () -> open(config("taken", () -> Optional.of(token), cluster.address()), 400));
+    }
+
+    @ParameterizedTest
+    @EnumSource(HttpClient.Version.class)
+    void deletingANodeEndsItsWatchesAndNoOthers(HttpClient.Version version) throws Exception {
+        String suffix = "-" + version.ordinal();
+        try (var revoked = watchOwnNode("watching" + suffix, version);
+                var other = watchOwnNode("bystander" + suffix, version)) {
+            deleteNode("watching" + suffix);
+
+            assertTimeoutPreemptively(
+                    LIMIT,
+                    () ->
+                            assertThrows(
+                                    IOException.class,
+                                    () -> revoked.transferTo(Writer.nullWriter())));
+            var _ =
+                    admin.resource(Node.class)
+                            .patch(
+                                    ObjectKey.clusterScoped("bystander" + suffix),
+                                    PatchType.MERGE,
+                                    Map.of("metadata", Map.of("labels", Map.of("seen", "later"))));
+            assertTrue(other.lines().anyMatch(event -> event.contains("\"seen\":\"later\"")));
+        }
+    }
+
+    private BufferedReader watchOwnNode(String name, HttpClient.Version version) throws Exception {
+        Path own = data.resolve(name);
+        var join =
+                new JoinConfig(
+                        List.of(cluster.address()),
+                        Optional.of(caHash),
+                        () -> Optional.of(token),
+                        LIMIT);
+        open(config(name, join, own), 0).close();
+        register(name);
+        var client =
+                HttpClient.newBuilder()
+                        .version(version)
+                        .sslContext(new AgentAccess(own, name).findTls().orElseThrow())
+                        .build();
+        URI watch =
+                cluster.address()
+                        .resolve("/api/v1/nodes?watch=true&fieldSelector=metadata.name%3D" + name);
+        var response =
+                client.send(
+                        HttpRequest.newBuilder(watch).build(),
+                        HttpResponse.BodyHandlers.ofInputStream());
+        client.shutdown();
+        assertEquals(200, response.statusCode());
+        assertEquals(version, response.version());
+        return new BufferedReader(new InputStreamReader(response.body(), UTF_8));
     }
 
     @Test

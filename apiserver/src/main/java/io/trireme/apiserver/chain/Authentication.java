@@ -71,7 +71,7 @@ final class Authentication {
         var certificate = request.clientCertificate().orElseThrow();
         // First, because a revocation in a store of another history means nothing to the node.
         nodePrecondition.accept(node.get(), request);
-        revocation.check(node.get(), certificate);
+        revocation.check(node.get(), certificate.getNotBefore().toInstant());
         if (!request.path().contains("/certificatesigningrequests")) {
             return user;
         }

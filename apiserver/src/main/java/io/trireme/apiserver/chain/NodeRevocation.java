@@ -9,7 +9,6 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.serving.ClientLimits;
 
-import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -35,15 +34,15 @@ public final class NodeRevocation {
     }
 
     /**
+     * @param issued the certificate's {@code notBefore}
      * @throws ApiStatusException 401 if the certificate is revoked, or 503 if it is about to be
      */
-    void check(String node, X509Certificate certificate) {
+    void check(String node, Instant issued) {
         Optional<Parsed> found = find(node);
         if (found.isEmpty()) {
             return;
         }
         NodeClaim claim = found.get().claim();
-        Instant issued = certificate.getNotBefore().toInstant();
         if (claim.revokes(issued)) {
             throw new ApiStatusException(NodeClaim.revocation(node));
         }
@@ -56,6 +55,16 @@ public final class NodeRevocation {
                                     + " was not found; if it was deleted, node-claim-controller will revoke its certificate",
                             1));
         }
+    }
+
+    /** Calls a listener, which must not block, whenever a check may have another result. */
+    AutoCloseable onChange(Runnable listener) {
+        AutoCloseable claims = objects.onChange(CONFIG_MAPS, listener);
+        AutoCloseable nodes = objects.onChange(NODES, listener);
+        return () -> {
+            claims.close();
+            nodes.close();
+        };
     }
 
     private Optional<Parsed> find(String node) {

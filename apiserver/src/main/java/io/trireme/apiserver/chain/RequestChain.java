@@ -12,6 +12,7 @@ import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.audit.Auditor;
 import io.trireme.apiserver.audit.RequestAudit;
+import io.trireme.apiserver.authorization.NodeIdentity;
 import io.trireme.apiserver.flowcontrol.FlowControl;
 import io.trireme.apiserver.flowcontrol.Permit;
 import io.trireme.apiserver.http.StatusReplies;
@@ -43,6 +44,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
     private static final int AUDIT_ID_LENGTH_MAX = 256;
 
     private final Authentication authentication;
+    private final NodeStreams nodeStreams;
     private final Auditor auditor;
     private final Impersonation impersonation;
     private final LoadShedding shedding;
@@ -93,6 +95,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         this.authentication =
                 new Authentication(
                         parts.certificates(), parts.revocation(), parts.tokens(), parts.clock());
+        this.nodeStreams = new NodeStreams(parts.revocation());
         this.impersonation = new Impersonation(parts.authorizer());
         this.flowControl =
                 new FlowControl(
@@ -183,6 +186,9 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
                 target.send(reply);
             }
         } finally {
+            if (info.longRunning()) {
+                nodeStreams.remove(target);
+            }
             if (!bodyPending) {
                 audit.complete();
             }
@@ -220,6 +226,9 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         try (var _ = endless(info) ? deadlines.none() : deadlines.guard()) {
             var caller = identity.of(request);
             audit.authenticated(caller);
+            if (info.longRunning()) {
+                held.client.ifPresent(client -> followIfNode(client, caller, request));
+            }
             requireValidTimeout(request, info);
             return audit.annotations()
                     .collect(() -> authorizeAndHandle(request, info, caller, held, audit));
@@ -229,6 +238,16 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
                 audit.panicked();
             }
             return reply;
+        }
+    }
+
+    private void followIfNode(Target client, User caller, ApiRequest request) {
+        Optional<String> node = NodeIdentity.findName(caller);
+        if (node.isPresent() && request.clientCertificate().isPresent()) {
+            nodeStreams.add(
+                    client,
+                    node.get(),
+                    request.clientCertificate().get().getNotBefore().toInstant());
         }
     }
 
@@ -318,6 +337,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
 
     @Override
     public void close() {
+        nodeStreams.close();
         deadlines.close();
     }
 }

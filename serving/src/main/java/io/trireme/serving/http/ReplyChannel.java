@@ -256,6 +256,11 @@ final class ReplyChannel {
             public void whenClientGone(Runnable action) {
                 var _ = departure.thenRun(action);
             }
+
+            @Override
+            public void abort() {
+                var _ = channel.close();
+            }
         };
     }
 

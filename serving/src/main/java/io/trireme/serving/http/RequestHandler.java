@@ -38,5 +38,8 @@ public interface RequestHandler {
          * reply. It must not block.
          */
         default void whenClientGone(Runnable action) {}
+
+        /** Closes the client's stream or connection, if it has one. Any thread may call it. */
+        default void abort() {}
     }
 }
