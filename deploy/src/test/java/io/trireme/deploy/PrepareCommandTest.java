@@ -42,10 +42,10 @@ final class PrepareCommandTest {
     }
 
     @Test
-    void serversFileIsPrivateAndHasNoKeyOfTheStore() throws Exception {
+    void serversFileIsPrivateAndHasNoRecoveryKey() throws Exception {
         assertEquals(
                 "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
-        assertEquals(Set.of("ca.crt", "ca.key", "recovery.key"), secrets.files().files().keySet());
+        assertEquals(Set.of("ca.crt", "ca.key"), secrets.files().files().keySet());
     }
 
     @Test
@@ -55,6 +55,12 @@ final class PrepareCommandTest {
         assertEquals(
                 Optional.empty(),
                 PreparedSecrets.read(directory.resolve("lab/server.secrets")).foundingDeadline());
+    }
+
+    @Test
+    void fileOfRelease040IsReadUnchanged() throws Exception {
+        Path released = Path.of("src/test/resources/prepared-0.4.0/server.secrets");
+        assertEquals(Files.readString(released).strip(), PreparedSecrets.read(released).text());
     }
 
     @Test

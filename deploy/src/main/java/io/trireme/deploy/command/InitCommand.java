@@ -65,7 +65,7 @@ public final class InitCommand implements Callable<Integer> {
             names = "--ttl",
             paramLabel = "DURATION",
             description =
-                    "the tokens' lifetime; 0 for no expiry (default: ${DEFAULT-VALUE}, or 0 with --secrets-file)")
+                    "the tokens' lifetime; 0 for no expiry (default: ${DEFAULT-VALUE}, or with --secrets-file until that file expires)")
     private String ttl = "24h";
 
     @Option(
@@ -147,11 +147,7 @@ public final class InitCommand implements Callable<Integer> {
                 throw new ParameterException(spec.commandLine(), "--drill needs --restore");
             }
             if (secrets.isPresent()) {
-                boolean expires = spec.commandLine().getParseResult().hasMatchedOption("--ttl");
-                return run.run(
-                        machine ->
-                                initUnattended(
-                                        machine, secrets.get(), lifetime.filter(_ -> expires)));
+                return run.run(machine -> initUnattended(machine, secrets.get(), lifetime));
             }
             return init(Optional.empty(), lifetime);
         }
@@ -236,7 +232,11 @@ public final class InitCommand implements Callable<Integer> {
             run.result(unattended.plan(secrets, true) + "\nNothing was changed (--dry-run).");
             return new UnattendedReport(true, own.name(), own.address(), false, Optional.empty());
         }
-        boolean founder = unattended.init(secrets, lifetime);
+        boolean ownTtl = spec.commandLine().getParseResult().hasMatchedOption("--ttl");
+        boolean founder =
+                unattended.init(
+                        secrets,
+                        now -> ownTtl ? lifetime.map(now::plus) : secrets.foundingDeadline());
         if (founder) {
             addons.submit(MachineFiles.SYSTEM.serverConfig(), run::result);
         }

@@ -112,6 +112,9 @@ public final class JoinCommand implements Callable<Integer> {
                         ? server.get()
                         : new Unattended(machine, own, options.servers()).awaitServer(parsed);
         var join = new Join(machine, own, through, parsed, options.hasAddress());
+        if (server.isEmpty()) {
+            join = join.unattended();
+        }
         if (dryRun) {
             run.result(join.plan());
         } else {

@@ -9,17 +9,25 @@ import io.trireme.deploy.backup.NewFile;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.config.ShellText;
 import io.trireme.deploy.install.MachineFiles;
 import io.trireme.deploy.install.PreparedSecrets;
 import io.trireme.deploy.join.JoinToken;
+import io.trireme.deploy.join.KubeconfigText;
 import io.trireme.deploy.join.TokenRoute;
+import io.trireme.deploy.pki.BootstrapPki;
+import io.trireme.deploy.pki.CertificateAuthority.Subject;
+import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.deploy.pki.UserCertificate;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,6 +35,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -36,16 +45,18 @@ import java.util.stream.Stream;
 @Command(
         name = "prepare",
         description = {
-            "Creates a cluster's secrets before its machines exist, for cloud-init, Terraform or Ansible.",
+            "Creates the files with which machines install a cluster, for cloud-init, Terraform or Ansible.",
+            "The machines' files expire, and the first server creates the cluster's keys.",
             "It needs neither root nor a network, and replaces no file."
         },
         sortOptions = false,
         mixinStandardHelpOptions = true)
 public final class PrepareCommand implements Callable<Integer> {
+    private static final Duration KUBECONFIG_LIFETIME = Duration.ofDays(365);
+
     private enum Output {
-        SERVER("server.secrets", "for the servers; gives control of the cluster"),
+        SERVER("server.secrets", "for the servers; gives control of the cluster until it expires"),
         WORKER("worker.token", "for the workers"),
-        RECOVERY(RecoveryKey.FILE_NAME, "for you; a restore from the backups needs it"),
         KUBECONFIG("admin.kubeconfig", "for you; valid for a year");
 
         private final String file;
@@ -56,6 +67,8 @@ public final class PrepareCommand implements Callable<Integer> {
             this.purpose = purpose;
         }
     }
+
+    @Spec private CommandSpec spec;
 
     @Parameters(paramLabel = "DIR", description = "the directory for the files")
     private Path directory;
@@ -74,23 +87,23 @@ public final class PrepareCommand implements Callable<Integer> {
     private boolean existing;
 
     @Option(
-            names = "--create-within",
+            names = {"--ttl", "--create-within"},
             paramLabel = "DURATION",
-            defaultValue = "24h",
-            converter = WaitOption.Converter.class,
             description =
-                    "after this time the files only join a cluster; 0 for no limit (default: ${DEFAULT-VALUE})")
-    private Duration createWithin;
+                    "how long the machines' files create or join a cluster; 0 for no expiry (default: ${DEFAULT-VALUE})")
+    private String ttl = "24h";
 
     @Option(names = "--dry-run", description = "print the plan, and change nothing")
     private boolean dryRun;
 
     @Mixin private ProgressDisplay display;
 
-    private record Report(List<String> files, String caHash, String workerTokenId) {}
+    private record Report(
+            List<String> files, String caHash, String workerTokenId, Optional<Instant> expires) {}
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        Optional<Duration> lifetime = Lifetime.parse(spec, ttl);
         Optional<HostPort> api = apiAddress.map(JoinCommand::parseAddress);
         if (api.map(HostPort::host)
                 .filter(host -> host.matches("[0-9.]+") && IpAddress.findStrict(host).isEmpty())
@@ -100,7 +113,6 @@ public final class PrepareCommand implements Callable<Integer> {
         }
         List<Output> outputs =
                 Stream.of(Output.values())
-                        .filter(one -> one != Output.RECOVERY || !existing)
                         .filter(one -> one != Output.KUBECONFIG || api.isPresent())
                         .toList();
         for (Output output : Output.values()) {
@@ -110,15 +122,13 @@ public final class PrepareCommand implements Callable<Integer> {
                                 + " exists, and a cluster may depend on it; name another directory");
             }
         }
-        Instant now = InstantSource.system().instant();
+        Instant now = InstantSource.system().instant().truncatedTo(ChronoUnit.SECONDS);
+        Optional<BootstrapPki> pki =
+                existing ? Optional.empty() : Optional.of(BootstrapPki.generate(now));
         var secrets =
-                existing
-                        ? PreparedSecrets.ofServer(ownServer().pkiDir())
-                        : PreparedSecrets.generate(now)
-                                .withFoundingDeadline(
-                                        createWithin.isZero()
-                                                ? Optional.empty()
-                                                : Optional.of(now.plus(createWithin)));
+                pki.isPresent()
+                        ? PreparedSecrets.generate(pki.get(), now, lifetime)
+                        : PreparedSecrets.ofServer(ownServer().pkiDir(), now, lifetime);
         if (dryRun) {
             return display.dryRun(
                     directory.toString(),
@@ -127,7 +137,7 @@ public final class PrepareCommand implements Callable<Integer> {
         PrivateFolder.make(directory.toAbsolutePath());
         JoinToken worker =
                 existing
-                        ? createWorkerToken()
+                        ? createWorkerToken(lifetime)
                         : new JoinToken(
                                 secrets.workerToken().orElseThrow(),
                                 secrets.caHash(),
@@ -138,16 +148,56 @@ public final class PrepareCommand implements Callable<Integer> {
                     switch (output) {
                         case SERVER -> secrets.text() + "\n";
                         case WORKER -> worker.text() + "\n";
-                        case RECOVERY -> secrets.files().files().get(RecoveryKey.FILE_NAME);
-                        case KUBECONFIG -> secrets.kubeconfig(api.orElseThrow().url(), now);
+                        case KUBECONFIG -> kubeconfig(api.orElseThrow(), secrets, pki, now);
                     });
+        }
+        display.result(
+                lifetime.map(time -> "The machines' files expire at %s.".formatted(now.plus(time)))
+                        .orElse("The machines' files never expire."));
+        if (!existing) {
+            display.result(nextSteps(api.isPresent()));
         }
         display.report(
                 new Report(
                         outputs.stream().map(one -> path(one).toString()).toList(),
                         secrets.caHash().toString(),
-                        worker.bootstrap().id()));
+                        worker.bootstrap().id(),
+                        lifetime.map(now::plus)));
         return 0;
+    }
+
+    private static String kubeconfig(
+            HostPort api, PreparedSecrets secrets, Optional<BootstrapPki> pki, Instant now)
+            throws IOException {
+        Subject user = ClusterPki.adminSubject();
+        UserCertificate admin =
+                pki.isPresent()
+                        ? pki.get().issue(user, KUBECONFIG_LIFETIME)
+                        : UserCertificate.issue(
+                                ownServer().pkiDir(), user, now, KUBECONFIG_LIFETIME);
+        return new KubeconfigText(api.url().toString(), secrets.ca())
+                .withCertificate(
+                        "trireme-admin",
+                        admin.certificate().getBytes(UTF_8),
+                        admin.key().getBytes(UTF_8));
+    }
+
+    private String nextSteps(boolean withKubeconfig) {
+        if (!withKubeconfig) {
+            return """
+
+                    Once the cluster is up, save its recovery key on a server, and copy it to a safe place. A restore from the backups needs it.
+                      sudo trireme secrets save-recovery-key recovery.key""";
+        }
+        return """
+
+                Once the cluster is up, get a kubeconfig that trusts only the cluster's own CA, and the recovery key, which a restore from the backups needs:
+                  trireme certificates renew-kubeconfig %2$s --kubeconfig %1$s
+                  trireme secrets save-recovery-key %3$s --kubeconfig %2$s"""
+                .formatted(
+                        ShellText.quoted(path(Output.KUBECONFIG).toString()),
+                        ShellText.quoted(directory.resolve("cluster.kubeconfig").toString()),
+                        ShellText.quoted(directory.resolve(RecoveryKey.FILE_NAME).toString()));
     }
 
     private void write(Output output, String text) throws IOException {
@@ -171,9 +221,10 @@ public final class PrepareCommand implements Callable<Integer> {
         return ServerConfig.load(config, List.of());
     }
 
-    private static JoinToken createWorkerToken() throws IOException, InterruptedException {
+    private static JoinToken createWorkerToken(Optional<Duration> lifetime)
+            throws IOException, InterruptedException {
         ServerConfig server = ownServer();
-        var request = new TokenRoute.Request(false, Optional.empty(), Optional.empty());
+        var request = new TokenRoute.Request(false, lifetime, Optional.empty());
         try (var admin =
                 new AdminClient(() -> Endpoint.asAdmin(server.ownApi(), server.pkiDir()))) {
             return JoinToken.parse(

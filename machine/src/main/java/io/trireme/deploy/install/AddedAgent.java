@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A worker's {@code join} on a server that was set up with {@code --no-agent}. The server keeps
@@ -27,7 +28,11 @@ record AddedAgent(Machine machine, MachineSpec spec, CaHash caHash) {
 
     private AgentEnv check() throws IOException, InterruptedException {
         ServerConfig server = machine.findServer().orElseThrow();
-        if (Pem.certificates(Files.readAllBytes(server.clientCa())).stream()
+        // A prepared token names the bootstrap CA, which is only in the server's chain.
+        if (Stream.concat(
+                        Pem.certificates(Files.readAllBytes(server.clientCa())).stream(),
+                        Pem.certificates(Files.readAllBytes(server.apiCertificate())).stream()
+                                .skip(1))
                 .map(CaHash::of)
                 .noneMatch(caHash::equals)) {
             throw new RejectedException(

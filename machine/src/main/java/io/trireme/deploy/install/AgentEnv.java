@@ -9,22 +9,32 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The file {@code agent.env}, which the agent's unit reads.
  *
  * @param options the agent's other arguments
+ * @param environment the variables that the agent itself reads
  */
-record AgentEnv(String servers, String caHash, List<String> options) {
+record AgentEnv(
+        String servers,
+        String caHash,
+        List<String> options,
+        SortedMap<String, String> environment) {
     /** The flags that {@code init} and {@code join} set themselves. */
     private static final Pattern RESERVED =
             Pattern.compile("--(server|ca-hash|token|token-file|data-dir|node-name)(=.*)?");
 
     private static final Pattern NODE_IP = Pattern.compile("--node-ip[= ]([^ ,]+)");
+
+    /** A variable and not a flag, so that a rollback to 0.4.0 ignores it. */
+    private static final String POD_METADATA_ACCESS = "TRIREME_POD_METADATA_ACCESS";
 
     static AgentEnv of(HostPort server, CaHash caHash, MachineSpec machine) {
         for (String argument : machine.agentArguments()) {
@@ -46,7 +56,8 @@ record AgentEnv(String servers, String caHash, List<String> options) {
         return new AgentEnv(
                 "https://" + server,
                 caHash.toString(),
-                Stream.concat(own, machine.agentArguments().stream()).toList());
+                Stream.concat(own, machine.agentArguments().stream()).toList(),
+                new TreeMap<>());
     }
 
     static AgentEnv read(MachineFiles files) throws IOException {
@@ -60,10 +71,13 @@ record AgentEnv(String servers, String caHash, List<String> options) {
         if (!values.containsKey("SERVERS") || !values.containsKey("CA_HASH")) {
             throw new ConfigException(files.agentEnv() + " must set SERVERS and CA_HASH");
         }
+        var environment = new TreeMap<>(values);
+        environment.keySet().removeIf(key -> !key.startsWith("TRIREME_"));
         return new AgentEnv(
                 values.get("SERVERS"),
                 values.get("CA_HASH"),
-                split(values.getOrDefault("OPTIONS", "")));
+                split(values.getOrDefault("OPTIONS", "")),
+                environment);
     }
 
     private static String readText(MachineFiles files) throws IOException {
@@ -108,8 +122,15 @@ record AgentEnv(String servers, String caHash, List<String> options) {
                 : this;
     }
 
+    /** Keeps pods from the cloud's metadata service, which serves the machine's user data. */
+    AgentEnv withoutPodMetadata() {
+        var more = new TreeMap<>(environment);
+        more.put(POD_METADATA_ACCESS, "deny");
+        return new AgentEnv(servers, caHash, options, more);
+    }
+
     private AgentEnv withOptions(String words) {
-        return new AgentEnv(servers, caHash, split(words));
+        return new AgentEnv(servers, caHash, split(words), environment);
     }
 
     private static List<String> split(String words) {
@@ -134,7 +155,10 @@ record AgentEnv(String servers, String caHash, List<String> options) {
 
     String text() {
         return "SERVERS=%s\nCA_HASH=%s\nOPTIONS=%s\n"
-                .formatted(servers, caHash, String.join(" ", options));
+                        .formatted(servers, caHash, String.join(" ", options))
+                + environment.entrySet().stream()
+                        .map(one -> one.getKey() + "=" + one.getValue() + "\n")
+                        .collect(Collectors.joining());
     }
 
     /** The arguments of {@code trireme agent}, as in the unit. */

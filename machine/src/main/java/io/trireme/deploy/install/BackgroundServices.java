@@ -44,6 +44,9 @@ final class BackgroundServices implements Services {
         PrivateFolder.make(files.logs());
         var builder =
                 Daemons.builder(command, files.log(service, "log"), files.log(service, "out"));
+        if (service == Service.AGENT) {
+            builder.environment().putAll(AgentEnv.read(files).environment());
+        }
         Daemons.start(builder.directory(files.root().toFile()), files.pidFile(service));
     }
 

@@ -58,14 +58,18 @@ public final class Init {
         return Files.exists(existing) ? Files.readString(existing) : settings.text();
     }
 
-    /** Like {@link #run}, but with prepared secrets. It creates no further tokens. */
-    void found(PreparedSecrets secrets, Optional<Duration> tokenLifetime)
+    /**
+     * Like {@link #run}, but with prepared secrets. It creates no further tokens.
+     *
+     * @param tokenExpiry of the prepared workers' token; empty for never
+     */
+    void found(PreparedSecrets secrets, Optional<Instant> tokenExpiry)
             throws IOException, InterruptedException {
         prepared = Optional.of(secrets);
         ServerSettings settings = check();
         var _ =
                 machine.install(
-                        record(), () -> install(settings, tokenLifetime), this::requireNoNewWrites);
+                        record(), () -> install(settings, tokenExpiry), this::requireNoNewWrites);
     }
 
     private InstallRecord record() {
@@ -93,7 +97,7 @@ public final class Init {
             throws IOException, InterruptedException {
         return machine.install(
                 record,
-                () -> joinCommands(install(settings, tokenLifetime), tokenLifetime),
+                () -> joinCommands(install(settings, Optional.empty()), tokenLifetime),
                 this::requireNoNewWrites);
     }
 
@@ -108,7 +112,7 @@ public final class Init {
         }
     }
 
-    private ServerConfig install(ServerSettings settings, Optional<Duration> tokenLifetime)
+    private ServerConfig install(ServerSettings settings, Optional<Instant> tokenExpiry)
             throws IOException, InterruptedException {
         if (machine.findServer().isEmpty()) {
             createSecrets(settings);
@@ -137,10 +141,7 @@ public final class Init {
             if (workerToken.isPresent() && Files.notExists(machine.files().adminKubeconfig())) {
                 var tokens = new ClusterTokens(admin.api(), server.pkiDir());
                 waiter.until(
-                        "the workers' token",
-                        () ->
-                                tokens.ensure(
-                                        workerToken.get(), tokenLifetime.map(machine.now()::plus)));
+                        "the workers' token", () -> tokens.ensure(workerToken.get(), tokenExpiry));
             }
             machine.awaitServer(server, admin);
             if (spec.agent()) {
@@ -193,7 +194,7 @@ public final class Init {
             restore.get().describe(files.pki()).forEach(machine::report);
         } else {
             if (prepared.isPresent()) {
-                prepared.get().files().write(files.pki());
+                prepared.get().createCa(files.pki(), machine.now());
             }
             ClusterPki.openOrCreate(files.pki(), machine.now()).issueServer(spec.name(), List.of());
         }
@@ -202,10 +203,11 @@ public final class Init {
     private Optional<AgentEnv> agent(ServerConfig server, CaHash caHash) {
         return spec.agent()
                 ? Optional.of(
-                        AgentEnv.of(
-                                new HostPort(spec.address(), server.apiBind().port()),
-                                caHash,
-                                spec))
+                                AgentEnv.of(
+                                        new HostPort(spec.address(), server.apiBind().port()),
+                                        caHash,
+                                        spec))
+                        .map(env -> prepared.isPresent() ? env.withoutPodMetadata() : env)
                 : Optional.empty();
     }
 }

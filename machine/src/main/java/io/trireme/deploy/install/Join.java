@@ -44,6 +44,8 @@ public final class Join {
     /** Whether the Node is older than this run, which then must not delete it. */
     private boolean nodeExisted;
 
+    private boolean unattended;
+
     /**
      * @param through a server of the cluster, or a load balancer
      * @param addressChosen whether the user gave the machine's address
@@ -59,6 +61,12 @@ public final class Join {
         this.through = through;
         this.token = token;
         this.addressChosen = addressChosen;
+    }
+
+    /** Marks the machine as one whose user data may hold the token or the secrets file. */
+    public Join unattended() {
+        unattended = true;
+        return this;
     }
 
     /** Checks the cluster, the token and the machine, and describes what {@link #run} would do. */
@@ -343,6 +351,7 @@ public final class Join {
         return spec.agent()
                 ? Optional.of(AgentEnv.of(first, token.caHash(), spec))
                         .map(env -> spec.server() || addressChosen ? env : env.withoutAddress())
+                        .map(env -> unattended ? env.withoutPodMetadata() : env)
                 : Optional.empty();
     }
 }

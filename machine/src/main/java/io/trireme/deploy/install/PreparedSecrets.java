@@ -6,11 +6,9 @@ import io.trireme.api.pem.Pem;
 import io.trireme.api.text.Sha256;
 import io.trireme.api.text.TextFiles;
 import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.join.KubeconfigText;
-import io.trireme.deploy.pki.CertificateAuthority;
+import io.trireme.deploy.pki.BootstrapPki;
 import io.trireme.deploy.pki.CertificateAuthority.Subject;
 import io.trireme.deploy.pki.PrivateFolder;
-import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.deploy.pki.SharedSecrets;
 import io.trireme.deploy.pki.UserCertificate;
 import io.trireme.node.agent.AgentAccess;
@@ -18,16 +16,18 @@ import io.trireme.node.agent.BootstrapToken;
 import io.trireme.node.agent.CaHash;
 
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -36,44 +36,69 @@ import java.util.TreeMap;
 import javax.net.ssl.SSLContext;
 
 /**
- * The servers' file from {@code trireme prepare}: the API's CA, and what else must be known before
- * a cluster exists. The first server creates all other keys. The file is one word, so that
+ * The servers' file from {@code trireme prepare}. It may stay in a machine's user data, so its only
+ * credential expires, and the first server creates the lasting keys. The file is one word, so that
  * templates need no quoting.
  *
- * @param files some of the {@link SharedSecrets}
+ * @param files the CA that verifies the servers, with its key if it is a {@link BootstrapPki}'s
  * @param workerToken for the first server to store; empty if the cluster is older than the file
  * @param foundingDeadline the end of the right to found a cluster; empty if it has none
+ * @param setup empty in a file of 0.4.0, whose {@code files} are the cluster's own keys
  */
 public record PreparedSecrets(
         SharedSecrets files,
         Optional<BootstrapToken> workerToken,
-        Optional<Instant> foundingDeadline) {
-    private static final String PREFIX = "trireme-secrets-1.";
+        Optional<Instant> foundingDeadline,
+        Optional<Setup> setup) {
+    private static final String PREFIX = "trireme-secrets-2.";
+    private static final String PREFIX_WITH_KEYS = "trireme-secrets-1.";
     private static final int SIZE_MAX_BYTES = 1 << 20;
+    private static final Subject SETUP_USER = Subject.client("trireme-setup", "system:masters");
+
+    /** The certificate expires with its CA in any case. */
+    private static final Duration UNLIMITED = Duration.ofDays(36_500);
+
+    /**
+     * The administrator as whom a server joins.
+     *
+     * @param clientCa its issuer, for a new cluster to trust; empty if the cluster's CA issued it
+     */
+    public record Setup(UserCertificate admin, Optional<String> clientCa) {}
 
     private record Stored(
             SortedMap<String, String> files,
             Optional<String> workerToken,
-            Optional<Instant> foundingDeadline) {}
+            Optional<Instant> foundingDeadline,
+            Optional<Setup> setup) {}
 
-    /** The secrets of a new cluster. */
-    public static PreparedSecrets generate(Instant now) throws IOException {
-        return inScratch(
-                pki -> {
-                    var _ = CertificateAuthority.openOrCreate(pki, "ca", now);
-                    RecoveryKey.generate().write(RecoveryKey.file(pki));
-                    return new PreparedSecrets(
-                            SharedSecrets.readPresent(pki),
-                            Optional.of(BootstrapToken.generate(new SecureRandom())),
-                            Optional.empty());
-                });
+    /**
+     * The secrets of a new cluster.
+     *
+     * @param lifetime empty for no expiry
+     */
+    public static PreparedSecrets generate(
+            BootstrapPki pki, Instant now, Optional<Duration> lifetime) throws IOException {
+        return new PreparedSecrets(
+                pki.bootstrapCa(),
+                Optional.of(BootstrapToken.generate(new SecureRandom())),
+                lifetime.map(now::plus),
+                Optional.of(
+                        new Setup(
+                                pki.issue(SETUP_USER, lifetime.orElse(UNLIMITED)),
+                                Optional.of(pki.clientCa()))));
     }
 
     /** Secrets that join a server's cluster, and cannot found one. */
-    public static PreparedSecrets ofServer(Path pkiDir) throws IOException {
+    public static PreparedSecrets ofServer(Path pkiDir, Instant now, Optional<Duration> lifetime)
+            throws IOException {
         var files = new TreeMap<>(SharedSecrets.read(pkiDir).files());
-        files.keySet().retainAll(Set.of("ca.crt", "ca.key"));
-        return new PreparedSecrets(new SharedSecrets(files), Optional.empty(), Optional.empty());
+        files.keySet().retainAll(Set.of("ca.crt"));
+        var admin = UserCertificate.issue(pkiDir, SETUP_USER, now, lifetime.orElse(UNLIMITED));
+        return new PreparedSecrets(
+                new SharedSecrets(files),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(new Setup(admin, Optional.empty())));
     }
 
     /** Ignores white space. No error quotes the file. */
@@ -87,44 +112,55 @@ public record PreparedSecrets(
                                     : " does not exist"));
         }
         String text = TextFiles.decode(Files.readAllBytes(file)).replaceAll("[\\h\\v\\uFEFF]", "");
-        if (!text.startsWith(PREFIX)) {
+        if (!text.startsWith(PREFIX) && !text.startsWith(PREFIX_WITH_KEYS)) {
             throw new ConfigException(
                     file
                             + " is not a server.secrets from this release's `trireme prepare`; a token belongs in --token-file");
         }
-        String[] parts = text.substring(PREFIX.length()).split("\\.", -1);
-        if (parts.length != 2 || !Sha256.hex(parts[0]).equals(parts[1])) {
+        String[] parts = text.split("\\.", -1);
+        if (parts.length != 3 || !Sha256.hex(parts[1]).equals(parts[2])) {
             throw new ConfigException(
                     file + " is incomplete or was changed; copy all of server.secrets again");
         }
         var stored =
                 JsonMapper.shared()
-                        .readValue(Base64.getUrlDecoder().decode(parts[0]), Stored.class);
+                        .readValue(Base64.getUrlDecoder().decode(parts[1]), Stored.class);
         return new PreparedSecrets(
                 new SharedSecrets(stored.files()),
                 stored.workerToken().map(BootstrapToken::parse),
-                stored.foundingDeadline());
+                stored.foundingDeadline(),
+                stored.setup());
     }
 
+    /** The text that was read, because {@link EmptyServers} of any release uses it as a key. */
     public String text() {
-        var stored =
-                new Stored(files.files(), workerToken.map(BootstrapToken::text), foundingDeadline);
+        ObjectNode stored =
+                JsonMapper.shared()
+                        .valueToTree(
+                                new Stored(
+                                        files.files(),
+                                        workerToken.map(BootstrapToken::text),
+                                        foundingDeadline,
+                                        setup));
+        if (holdsClusterKeys()) {
+            stored.remove("setup");
+        }
         String body =
                 Base64.getUrlEncoder()
                         .withoutPadding()
                         .encodeToString(JsonMapper.shared().writeValueAsBytes(stored));
-        return PREFIX + body + "." + Sha256.hex(body);
+        return (holdsClusterKeys() ? PREFIX_WITH_KEYS : PREFIX) + body + "." + Sha256.hex(body);
+    }
+
+    boolean holdsClusterKeys() {
+        return setup.isEmpty();
     }
 
     boolean canFound() {
         return workerToken.isPresent();
     }
 
-    public PreparedSecrets withFoundingDeadline(Optional<Instant> deadline) {
-        return new PreparedSecrets(files, workerToken, deadline);
-    }
-
-    /** Says why it is too late to found a cluster. The file still joins one. */
+    /** Says why it is too late to found a cluster. */
     Optional<String> findFoundingObstacle(Instant now) {
         return foundingDeadline
                 .filter(now::isAfter)
@@ -134,60 +170,57 @@ public record PreparedSecrets(
                                         + deadline.truncatedTo(ChronoUnit.SECONDS));
     }
 
-    public CaHash caHash() throws IOException {
-        return CaHash.of(Pem.certificates(ca()).getFirst());
+    /** The time from which the cluster rejects the file. */
+    Optional<Instant> findExpiry() {
+        return setup.map(
+                one ->
+                        Pem.certificates(one.admin().certificate().getBytes(UTF_8))
+                                .getFirst()
+                                .getNotAfter()
+                                .toInstant());
     }
 
-    /** An administrator's kubeconfig, which is valid for a year. */
-    public String kubeconfig(URI server, Instant now) throws IOException {
-        UserCertificate admin =
-                inScratch(pki -> issueAdmin(pki, "kubernetes-admin", now, Duration.ofDays(365)));
-        return new KubeconfigText(server.toString(), ca())
-                .withCertificate(
-                        "trireme-admin",
-                        admin.certificate().getBytes(UTF_8),
-                        admin.key().getBytes(UTF_8));
+    public CaHash caHash() {
+        return CaHash.of(cas().getFirst());
     }
 
-    /** An administrator's credentials for one installation. */
-    SSLContext adminTls(Instant now) throws IOException {
-        return inScratch(
-                pki -> {
-                    // The margins let a machine with a wrong clock get as far as the check that
-                    // says so.
-                    UserCertificate admin =
-                            issueAdmin(
-                                    pki,
-                                    "trireme-setup",
-                                    now.minus(Duration.ofMinutes(30)),
-                                    Duration.ofDays(1));
-                    Path file =
-                            Files.writeString(
-                                    pki.resolve("admin.pem"), admin.certificate() + admin.key());
-                    return AgentAccess.mutualTls(pki.resolve("ca.crt"), file, file);
-                });
+    List<X509Certificate> cas() {
+        return Pem.certificates(ca());
     }
 
-    private UserCertificate issueAdmin(Path pki, String user, Instant from, Duration lifetime)
-            throws IOException {
-        files.write(pki);
-        return UserCertificate.issue(pki, Subject.client(user, "system:masters"), from, lifetime);
-    }
-
-    private byte[] ca() {
+    /** The PEM of the CAs that verify the servers. */
+    public byte[] ca() {
         return files.files().get("ca.crt").getBytes(UTF_8);
     }
 
-    private interface PkiWork<T> {
-        T in(Path directory) throws IOException;
+    /** Writes the API's CA of a new cluster. */
+    public void createCa(Path pkiDir, Instant now) throws IOException {
+        if (holdsClusterKeys()) {
+            files.write(pkiDir);
+        } else {
+            BootstrapPki.createCa(pkiDir, files, setup.flatMap(Setup::clientCa).orElseThrow(), now);
+        }
     }
 
-    private static <T> T inScratch(PkiWork<T> work) throws IOException {
-        Path directory = Files.createTempDirectory("trireme-pki-");
+    /** An administrator's credentials for one installation. */
+    public SSLContext adminTls(Instant now) throws IOException {
+        Path pki = Files.createTempDirectory("trireme-pki-");
         try {
-            return work.in(directory);
+            files.write(pki);
+            // The margins let a machine with a wrong clock get as far as the check that says so.
+            UserCertificate admin =
+                    setup.isPresent()
+                            ? setup.get().admin()
+                            : UserCertificate.issue(
+                                    pki,
+                                    SETUP_USER,
+                                    now.minus(Duration.ofMinutes(30)),
+                                    Duration.ofDays(1));
+            Path file =
+                    Files.writeString(pki.resolve("admin.pem"), admin.certificate() + admin.key());
+            return AgentAccess.mutualTls(pki.resolve("ca.crt"), file, file);
         } finally {
-            PrivateFolder.delete(directory);
+            PrivateFolder.delete(pki);
         }
     }
 }

@@ -11,6 +11,7 @@ import io.trireme.deploy.join.JoinApi;
 import io.trireme.deploy.join.JoinClient;
 import io.trireme.deploy.join.JoinToken;
 import io.trireme.deploy.members.MemberRequest;
+import io.trireme.deploy.pki.CaFiles;
 import io.trireme.deploy.wait.NotYetException;
 import io.trireme.deploy.wait.Wait;
 import io.trireme.node.agent.AgentAccess;
@@ -21,9 +22,11 @@ import tools.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * {@code init} and {@code join} on machines that boot in any order (decision 0071). It finds the
@@ -66,12 +69,14 @@ public record Unattended(Machine machine, MachineSpec spec, List<HostPort> serve
     /**
      * Joins the cluster, or founds it if there is none.
      *
-     * @param tokenLifetime of the workers' token; empty for no expiry
+     * @param tokenExpiry gives that of the workers' token from the time of the founding; empty for
+     *     never
      * @return whether this machine is the founder
      */
-    public boolean init(PreparedSecrets secrets, Optional<Duration> tokenLifetime)
+    public boolean init(PreparedSecrets secrets, Function<Instant, Optional<Instant>> tokenExpiry)
             throws IOException, InterruptedException {
         requireValid(secrets);
+        warnOfClusterKeys(secrets);
         var _ = ServerSettings.chosen(spec).validate();
         Optional<HostPort> existing;
         if (isFounder() && machine.findServer().isPresent()) {
@@ -91,7 +96,8 @@ public record Unattended(Machine machine, MachineSpec spec, List<HostPort> serve
             joinThrough(existing.get(), secrets);
         } else {
             requireInTime(secrets);
-            new Init(machine, spec, Optional.empty()).found(secrets, tokenLifetime);
+            new Init(machine, spec, Optional.empty())
+                    .found(secrets, tokenExpiry.apply(machine.now()));
         }
         return existing.isEmpty();
     }
@@ -99,6 +105,7 @@ public record Unattended(Machine machine, MachineSpec spec, List<HostPort> serve
     /** Joins as a server, and never founds a cluster. */
     public void join(PreparedSecrets secrets) throws IOException, InterruptedException {
         requireValid(secrets);
+        warnOfClusterKeys(secrets);
         HostPort through = awaitServer(secrets);
         machine.waiter().resetDeadline();
         joinThrough(through, secrets);
@@ -151,9 +158,28 @@ public record Unattended(Machine machine, MachineSpec spec, List<HostPort> serve
                         .isNew(files);
         Optional<ServerConfig> server = machine.findServer();
         if (server.isPresent()
-                && !ClusterTokens.caHash(server.get().clientCa()).equals(secrets.caHash())) {
+                && !ClusterTokens.caHash(server.get().clientCa()).equals(secrets.caHash())
+                && !new CaFiles(server.get().pkiDir()).succeeds(secrets.cas(), machine.now())) {
             throw new ConfigException(
                     "the secrets file is not for this machine's cluster, or is older than a CA rotation; `trireme prepare --existing DIR` writes a current one");
+        }
+        requireUnexpired(secrets);
+    }
+
+    /** A server that has its own keys needs no credential from the file. */
+    private void requireUnexpired(PreparedSecrets secrets) throws IOException {
+        Optional<Instant> expiry = secrets.findExpiry().filter(machine.now()::isAfter);
+        if (expiry.isPresent() && machine.findServer().isEmpty() && !isFounder()) {
+            throw new ConfigException(
+                    "the secrets file expired at %s. Nothing was changed; to join a cluster, run `trireme prepare --existing DIR` on one of its servers, or for a new cluster `trireme prepare DIR`"
+                            .formatted(expiry.get()));
+        }
+    }
+
+    private void warnOfClusterKeys(PreparedSecrets secrets) {
+        if (secrets.holdsClusterKeys()) {
+            machine.report(
+                    "warning: this secrets file is from release 0.4.0, holds the cluster's keys and never expires. Once all machines have joined, revoke it with `trireme secrets rotate-recovery-key` and `trireme certificates rotate-ca`");
         }
     }
 
@@ -223,11 +249,15 @@ public record Unattended(Machine machine, MachineSpec spec, List<HostPort> serve
 
     private void joinThrough(HostPort through, PreparedSecrets secrets)
             throws IOException, InterruptedException {
+        requireUnexpired(secrets);
         machine.report("Joining the cluster at " + through + ".");
         Waiter waiter = machine.waiter();
+        List<URI> url = List.of(JoinClient.url(through));
+        Optional<ServerConfig> own = machine.findServer();
         try (var admin =
-                new JoinClient(List.of(JoinClient.url(through)), secrets.adminTls(machine.now()))) {
-
+                own.isPresent()
+                        ? JoinClient.asAdmin(url, own.get().pkiDir())
+                        : new JoinClient(url, secrets.adminTls(machine.now()))) {
             if (!machine.files().isInstalled()) {
                 waiter.until(
                         "the removal of this machine's former member",
@@ -235,7 +265,7 @@ public record Unattended(Machine machine, MachineSpec spec, List<HostPort> serve
             }
             JoinToken token = waiter.get("a token", () -> admin.createServerToken(TOKEN_LIFETIME));
             try {
-                new Join(machine, spec, through, token, true).run();
+                new Join(machine, spec, through, token, true).unattended().run();
             } finally {
                 revoke(admin, token.bootstrap().id());
             }

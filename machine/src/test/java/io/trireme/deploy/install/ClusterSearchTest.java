@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.install.ClusterSearch.State;
+import io.trireme.deploy.pki.BootstrapPki;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -41,9 +42,7 @@ final class ClusterSearchTest {
     @BeforeEach
     void secondServerIsEmpty() throws IOException {
         try (var free = new ServerSocket(0)) {
-            empty =
-                    new EmptyServers(
-                            PreparedSecrets.generate(Instant.EPOCH), ALL, free.getLocalPort());
+            empty = new EmptyServers(newSecrets(), ALL, free.getLocalPort());
         }
         second = empty.announce(SECOND.host());
     }
@@ -85,8 +84,7 @@ final class ClusterSearchTest {
     void proofWithOtherSecretsOrAnotherFirstServerDoesNotCount() throws Exception {
         for (var other :
                 List.of(
-                        new EmptyServers(
-                                PreparedSecrets.generate(Instant.EPOCH), ALL, empty.port()),
+                        new EmptyServers(newSecrets(), ALL, empty.port()),
                         new EmptyServers(empty.secrets(), ALL.reversed(), empty.port()))) {
             try (var _ = other.announce(THIRD.host())) {
                 assertWaits(SILENT, "has another secrets file, or other --server-addresses");
@@ -115,6 +113,11 @@ final class ClusterSearchTest {
             }
             assertEquals(Optional.of(THIRD.host()), heard.get());
         }
+    }
+
+    private static PreparedSecrets newSecrets() throws IOException {
+        return PreparedSecrets.generate(
+                BootstrapPki.generate(Instant.EPOCH), Instant.EPOCH, Optional.empty());
     }
 
     private Socket callFrom(HostPort source) throws IOException {

@@ -1,5 +1,6 @@
 package io.trireme.deploy.install;
 
+import io.trireme.deploy.pki.BootstrapPki;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -396,7 +397,7 @@ final class MachineCleanupTest {
 
     @Test
     void serverThatIsNotInItsOwnListIsRejected() throws Exception {
-        var secrets = PreparedSecrets.generate(machine.now());
+        var secrets = secretsExpiring(machine.now().plusSeconds(3600));
         var unlisted =
                 new Unattended(machine, spec(Map.of()), List.of(new HostPort("127.0.0.1", 1)));
         assertFails(
@@ -408,10 +409,7 @@ final class MachineCleanupTest {
     @Test
     void secretsFileFoundsOnlyUntilItsDeadline() throws Exception {
         var deadline = Instant.parse("2030-01-02T03:04:05Z");
-        String text =
-                PreparedSecrets.generate(machine.now())
-                        .withFoundingDeadline(Optional.of(deadline))
-                        .text();
+        String text = secretsExpiring(deadline).text();
         var secrets = PreparedSecrets.read(Files.writeString(root.resolve("secrets"), text));
 
         assertEquals(Optional.empty(), secrets.findFoundingObstacle(deadline));
@@ -421,9 +419,37 @@ final class MachineCleanupTest {
     }
 
     @Test
+    void expiredSecretsFileIsRejectedWithTheRemedy() throws Exception {
+        var secrets = secretsExpiring(Instant.parse("2020-01-02T03:04:05Z"));
+        var listed =
+                new Unattended(machine, spec(Map.of()), List.of(new HostPort("192.0.2.11", 6443)));
+        assertFails(
+                ConfigException.class,
+                "expired at 2020-01-02T03:04:05Z. Nothing was changed; to join a cluster, run `trireme prepare --existing",
+                () -> listed.plan(secrets, false));
+    }
+
+    @Test
+    void denialOfPodMetadataSurvivesAChangeOfTheAgentsOptions() throws Exception {
+        var env = AgentEnv.of(new HostPort("192.0.2.11", 6443), new CaHash("0".repeat(64)), spec(Map.of()));
+        write(files.agentEnv(), env.withoutPodMetadata().text());
+
+        AgentEnv.read(files).withAddress("192.0.2.12").writeOptions(files);
+
+        assertEquals(
+                Map.of("TRIREME_POD_METADATA_ACCESS", "deny"), AgentEnv.read(files).environment());
+    }
+
+    private static PreparedSecrets secretsExpiring(Instant expiry) throws IOException {
+        Duration day = Duration.ofDays(1);
+        Instant written = expiry.minus(day);
+        return PreparedSecrets.generate(BootstrapPki.generate(written), written, Optional.of(day));
+    }
+
+    @Test
     void machineWithAStoreDoesNotCountAsEmpty() throws Exception {
         write(files.store().resolve("data"), "");
-        var secrets = PreparedSecrets.generate(machine.now());
+        var secrets = secretsExpiring(machine.now().plusSeconds(3600));
         var listed =
                 new Unattended(machine, spec(Map.of()), List.of(new HostPort("192.0.2.11", 6443)));
         assertFails(RejectedException.class, "store exists", () -> listed.plan(secrets, false));
@@ -433,17 +459,20 @@ final class MachineCleanupTest {
     void agentIsAddedOnlyWithItsServersClusterNameAndAddress() throws Exception {
         install(Map.of());
         Files.delete(files.recoveryKey());
-        ClusterPki.openOrCreate(files.pki(), machine.now());
+        var prepared = secretsExpiring(machine.now());
+        prepared.createCa(files.pki(), machine.now());
+        ClusterPki.openOrCreate(files.pki(), machine.now()).issueServer("a", List.of());
         CaHash own = ClusterTokens.caHash(files.pki().resolve("ca.crt"));
         String remedy = "pass --name a --address 192.0.2.11";
 
         assertAgentRefused("another cluster", "a", "192.0.2.11", new CaHash("0".repeat(64)));
         assertAgentRefused(remedy, "b", "192.0.2.11", own);
-        assertAgentRefused(remedy, "a", "192.0.2.12", own);
+        assertAgentRefused(remedy, "a", "192.0.2.12", prepared.caHash());
         assertFalse(Files.exists(files.agentEnv()));
         write(
                 files.agentEnv(),
-                new AgentEnv("https://a", own.toString(), List.of("--max-pods=5")).text());
+                new AgentEnv("https://a", own.toString(), List.of("--max-pods=5"), new TreeMap<>())
+                        .text());
         assertAgentRefused("has other options", "a", "192.0.2.11", own);
         assertEquals(Set.of(Service.SERVER), running);
     }

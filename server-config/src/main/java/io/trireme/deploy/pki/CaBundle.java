@@ -14,7 +14,7 @@ import java.util.Optional;
  * The content of {@code ca.crt}, and what {@code ca.key} says about it.
  *
  * @param signer the CA whose key this server has
- * @param rotated whether a rotation has created the signer
+ * @param rotated whether the signer has replaced another CA, which may be a bootstrap CA
  * @param awaitsFinish whether the signer's predecessor is still trusted
  */
 public record CaBundle(

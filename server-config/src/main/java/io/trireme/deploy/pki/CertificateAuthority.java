@@ -1,8 +1,10 @@
 package io.trireme.deploy.pki;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
 import io.trireme.api.nodeclaim.NodeClaim;
+import io.trireme.api.pem.Pem;
 import io.trireme.deploy.config.ConfigException;
 
 import org.bouncycastle.asn1.DEROctetString;
@@ -73,9 +75,9 @@ public final class CertificateAuthority {
     private final PrivateKey key;
 
     /**
-     * The certificate with which the previous CA vouches for this one, if a rotation created it. It
-     * follows the key in the key's file, and follows each certificate that this CA issues to a
-     * file.
+     * The certificate with which the previous CA vouches for this one, if it has a predecessor, and
+     * then the predecessor's own if that is a bootstrap CA. They follow the key in the key's file,
+     * and follow each certificate that this CA issues to a file.
      */
     private final List<X509Certificate> crossCertificate;
 
@@ -158,14 +160,22 @@ public final class CertificateAuthority {
                 certificate, key, readCrossCertificate(keyFile, certificate));
     }
 
+    /** A CA without a predecessor, from the PEM of its certificate and of its key. */
+    static CertificateAuthority parse(String certificate, String key) {
+        return new CertificateAuthority(
+                Pem.certificates(certificate.getBytes(UTF_8)).getFirst(),
+                Pem.privateKey(key.getBytes(UTF_8)),
+                List.of());
+    }
+
     private static List<X509Certificate> readCrossCertificate(Path keyFile, X509Certificate own)
             throws IOException {
         if (!PemFiles.readText(keyFile).contains("-----BEGIN CERTIFICATE-----")) {
             return List.of();
         }
         return PemFiles.readCertificates(keyFile).stream()
-                .filter(one -> one.getPublicKey().equals(own.getPublicKey()) && !one.equals(own))
-                .limit(1)
+                .filter(one -> !one.equals(own))
+                .dropWhile(one -> !one.getPublicKey().equals(own.getPublicKey()))
                 .toList();
     }
 
@@ -356,7 +366,7 @@ public final class CertificateAuthority {
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    private static CertificateAuthority create(String commonName, Instant now) {
+    static CertificateAuthority create(String commonName, Instant now) {
         var pair = newKeyPair();
         var name = new X500NameBuilder().addRDN(BCStyle.CN, commonName).build();
         try {

@@ -55,12 +55,22 @@ public record UserCertificate(String certificate, String key) {
             Instant now,
             Duration lifetime)
             throws IOException {
+        return issue(openCa(pkiDir, now), user, pair, now, now.plus(lifetime));
+    }
+
+    static UserCertificate issue(
+            CertificateAuthority ca,
+            CertificateAuthority.Subject user,
+            KeyPair pair,
+            Instant now,
+            Instant expiry)
+            throws IOException {
         // As ASN.1 strings: Bouncy Castle would interpret a leading # or backslash.
         var subject = new X500NameBuilder();
         user.organizations().forEach(group -> subject.addRDN(BCStyle.O, new DERUTF8String(group)));
         subject.addRDN(BCStyle.CN, new DERUTF8String(user.commonName()));
         return new UserCertificate(
-                sign(pkiDir, subject.build(), pair.getPublic(), now, now.plus(lifetime)),
+                sign(ca, subject.build(), pair.getPublic(), now, expiry),
                 PemFiles.privateKey(pair.getPrivate()));
     }
 
@@ -83,22 +93,25 @@ public record UserCertificate(String certificate, String key) {
     public static String reissue(Path pkiDir, X509Certificate old, PublicKey key, Instant now)
             throws IOException {
         return sign(
-                pkiDir,
+                openCa(pkiDir, now),
                 X500Name.getInstance(old.getSubjectX500Principal().getEncoded()),
                 key,
                 now,
                 old.getNotAfter().toInstant());
     }
 
-    private static String sign(
-            Path pkiDir, X500Name subject, PublicKey key, Instant now, Instant expiry)
-            throws IOException {
+    private static CertificateAuthority openCa(Path pkiDir, Instant now) throws IOException {
         Path caKey = pkiDir.resolve("ca.key");
         if (!Files.exists(caKey)) {
             throw new ConfigException(
                     caKey + " is missing; copy it from the directory that `trireme pki` wrote");
         }
-        var ca = CertificateAuthority.open(pkiDir.resolve("ca.crt"), caKey, now);
+        return CertificateAuthority.open(pkiDir.resolve("ca.crt"), caKey, now);
+    }
+
+    private static String sign(
+            CertificateAuthority ca, X500Name subject, PublicKey key, Instant now, Instant expiry)
+            throws IOException {
         Instant end = Collections.min(List.of(expiry, ca.certificate().getNotAfter().toInstant()));
         var builder =
                 new JcaX509v3CertificateBuilder(
