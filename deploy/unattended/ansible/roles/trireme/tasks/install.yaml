@@ -4,9 +4,29 @@
     state: directory
     mode: "0700"
 
+# The prepared files expire, so a later machine gets its own from the cluster.
+- name: Get a current secret from an installed server
+  ansible.builtin.shell: |
+    set -e
+    files=$(mktemp -d)
+    trap 'rm -r "$files"' EXIT
+    trireme prepare --existing "$files" >&2
+    cat "$files/{{ trireme_secret_file }}"
+  delegate_to: "{{ trireme_installed_servers | first | default(inventory_hostname) }}"
+  when: trireme_installed_servers | length > 0 and not ansible_check_mode
+  register: trireme_current
+  changed_when: true
+  failed_when: false
+  no_log: true
+
+- name: Report a failure without the secret
+  ansible.builtin.fail:
+    msg: "`trireme prepare --existing` failed on {{ trireme_installed_servers | first }}: {{ trireme_current.stderr }}"
+  when: trireme_current.rc | default(0) != 0
+
 - name: Copy the secret
   ansible.builtin.copy:
-    src: "{{ trireme_secrets }}/{{ 'server.secrets' if trireme_is_server else 'worker.token' }}"
+    content: "{{ trireme_current.stdout if trireme_current.stdout is defined else lookup('file', trireme_secrets ~ '/' ~ trireme_secret_file) }}"
     dest: /etc/trireme-setup/secret
     mode: "0600"
   diff: false

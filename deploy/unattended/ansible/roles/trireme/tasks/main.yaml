@@ -11,3 +11,7 @@
   when: trireme_set_up.rc == 1
   vars:
     trireme_is_server: "{{ 'trireme_servers' in group_names }}"
+    trireme_secret_file: "{{ 'server.secrets' if trireme_is_server else 'worker.token' }}"
+    trireme_installed_servers: >-
+      {{ groups.trireme_servers | map('extract', hostvars) | selectattr('trireme_set_up.rc', 'defined')
+         | selectattr('trireme_set_up.rc', 'eq', 0) | map(attribute='inventory_hostname') | list }}

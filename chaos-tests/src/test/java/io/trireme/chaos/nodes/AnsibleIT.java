@@ -37,6 +37,8 @@ final class AnsibleIT {
 
         cloud.machines().destroy(FIRST);
         boot(FIRST, userData);
+        // The prepared files would have expired.
+        cloud.type(CONTROLLER, "rm -r ~/ansible/secrets");
         assertEquals(List.of(FIRST), play());
         assertEquals(id, cloud.requireCluster(FIRST, 4));
         cloud.check();

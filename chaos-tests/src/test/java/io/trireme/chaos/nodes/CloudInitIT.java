@@ -64,7 +64,7 @@ final class CloudInitIT {
                 FIRST,
                 "kubectl create configmap before; ! journalctl -t trireme-setup | grep -e --token");
         assertEquals(
-                Files.readString(cloud.work().resolve("secrets/recovery.key")),
+                cloud.saveRecoveryKey(),
                 Files.readString(cloud.machines().file(THIRD, "/etc/trireme/pki/recovery.key")));
 
         atOnce(List.of(FIRST, WORKER), cloud.machines()::destroy);

@@ -132,6 +132,21 @@ final class CloudMachines implements BeforeEachCallback, AfterEachCallback {
     }
 
     /**
+     * Saves the recovery key with the prepared kubeconfig, outside the machines, and returns it.
+     */
+    String saveRecoveryKey() throws IOException, InterruptedException {
+        Path file = work.resolve("secrets/recovery.key");
+        machines.onLan()
+                .output(
+                        packaged("bin/trireme").toString(),
+                        "secrets",
+                        "save-recovery-key",
+                        file.toString(),
+                        "--kubeconfig=" + work + "/secrets/admin.kubeconfig");
+        return Files.readString(file);
+    }
+
+    /**
      * Requires three voters and these nodes, as one server sees them, and returns its cluster's id.
      */
     String requireCluster(String server, int nodes) throws IOException, InterruptedException {
