@@ -182,15 +182,9 @@ final class InstallIT {
 
     @Test
     @Order(4)
-    void serverThatLeavesKeepsOnlyItsBackupAndIsForgotten() throws Exception {
+    void serverThatLeavesKeepsNothingAndIsForgotten() throws Exception {
         String plan = succeed(THIRD, "trireme leave");
         assertTrue(plan.contains("evict default/web (no controller recreates it)"), plan);
-        succeed(
-                THIRD,
-                """
-                cd /var/lib/trireme/backups
-                rm *.backup *.backup.secrets *-position /etc/trireme/recovery-*.key
-                rmdir /var/lib/trireme/backups /var/lib/trireme /etc/trireme""");
         assertEquals("", succeed(THIRD, LEFTOVERS));
         assertEquals(List.of("node-1", "node-2"), voters());
         assertEquals("node-1=True node-2=True", nodes());

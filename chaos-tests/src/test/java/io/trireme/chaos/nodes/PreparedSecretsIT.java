@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The files of {@code trireme prepare} through a revocation, a restore and a CA rotation. */
+/**
+ * The files of {@code trireme prepare} through their expiry, a revocation, a restore and a CA
+ * rotation.
+ */
 @Tag("chaos")
 @Tag("root")
 final class PreparedSecretsIT {
@@ -24,11 +27,19 @@ final class PreparedSecretsIT {
             String first = " --server-addresses=" + address(FIRST);
             String init = "trireme init --no-agent --secrets-file=old/server.secrets" + first;
             String worker = "trireme join --worker --dry-run" + first + InstallIT.NO_EVICTION;
-            succeed(FIRST, "trireme prepare late --create-within=1s");
-            assertRejected(FIRST, init.replace("old/", "late/"), "create a cluster only until");
-            succeed(FIRST, "trireme prepare old; " + init + "; trireme backup create early.backup");
+            succeed(FIRST, "trireme prepare late --ttl=1s");
+            assertRejected(FIRST, init.replace("old/", "late/"), "the secrets file expired at");
+            succeed(FIRST, "trireme prepare old --api-address=" + address(FIRST) + "; " + init);
+            succeed(
+                    SECOND,
+                    """
+                    kubectl --kubeconfig old/admin.kubeconfig get secrets -A
+                    trireme certificates renew-kubeconfig old/cluster.kubeconfig --kubeconfig old/admin.kubeconfig
+                    trireme secrets save-recovery-key old/recovery.key --kubeconfig old/cluster.kubeconfig""");
+            succeed(FIRST, "trireme backup create early.backup");
 
             String token = succeed(FIRST, "cut -d. -f1 old/worker.token");
+            assertFalse(succeed(FIRST, "trireme token list").contains("never"));
             succeed(FIRST, "trireme token revoke " + token + "; " + init);
             assertFalse(succeed(FIRST, "trireme token list").contains(token));
 
@@ -36,8 +47,12 @@ final class PreparedSecretsIT {
             succeed(
                     FIRST,
                     "trireme init --no-agent --restore early.backup --recovery-key old/recovery.key");
-            succeed(THIRD, worker + " --token-file=old/worker.token");
-            succeed(SECOND, init + "," + address(SECOND) + "; trireme leave");
+            succeed(THIRD, worker.replace(" --dry-run", "") + " --token-file=old/worker.token");
+            succeed(
+                    THIRD,
+                    "grep -az ^TRIREME_POD_METADATA_ACCESS=deny /proc/$(cut -d' ' -f1 /run/trireme-agent.pid)/environ; trireme leave");
+            succeed(SECOND, init + "," + address(SECOND));
+            assertLeavesNoKey(SECOND);
 
             succeed(FIRST, "trireme certificates rotate-ca --yes");
             succeed(FIRST, "trireme certificates rotate-ca finish --yes --allow-downtime");
@@ -49,6 +64,21 @@ final class PreparedSecretsIT {
             succeed(THIRD, "trireme join --no-agent --secrets-file=new/server.secrets" + first);
             assertTrue(succeed(FIRST, "trireme store member list").contains(THIRD));
         }
+    }
+
+    /** A retired recovery key must not make the server keep the present keys. */
+    private void assertLeavesNoKey(String server) throws Exception {
+        succeed(
+                server,
+                """
+                mkdir -p /var/lib/cloud/instances/a
+                cp old/server.secrets /var/lib/cloud/instances/a/user-data.txt
+                echo retired >/etc/trireme/pki/recovery-retired-0123456789abcdef.key
+                trireme leave""");
+        assertEquals(
+                "recovery-retired-0123456789abcdef.key",
+                succeed(server, "find /etc /var/lib -path '*/trireme/*' -type f -printf '%f\\n'"));
+        assertFalse(succeed(server, "cat /var/lib/cloud/instances/a/*").contains("trireme"));
     }
 
     private void assertOutdated(String commandLine) throws Exception {

@@ -34,6 +34,7 @@ public final class BackupDirectory {
             Pattern.compile("(.+\\.backup)(\\.secrets)?\\.\\d+\\.part");
 
     private final Path directory;
+    private final String cluster;
     private final String prefix;
 
     /** A scheduled backup of any server. */
@@ -41,7 +42,7 @@ public final class BackupDirectory {
 
     public BackupDirectory(ServerConfig config) {
         // Ids that people write differ in any part, often only at the end.
-        String cluster =
+        this.cluster =
                 UUID.nameUUIDFromBytes(config.clusterId().getBytes(UTF_8))
                         .toString()
                         .substring(0, 8);
@@ -137,12 +138,26 @@ public final class BackupDirectory {
     public void deleteIfAllSince(Instant start) throws IOException {
         List<Entry> own = own();
         if (!own.isEmpty() && !own.getFirst().time().isBefore(start)) {
-            for (Entry backup : own) {
-                Files.deleteIfExists(RestorePoint.secretsFile(backup.file()));
-                Files.deleteIfExists(backup.file());
-            }
-            Files.deleteIfExists(position());
+            deleteOwn();
         }
+    }
+
+    /** Deletes this server's scheduled backups. The server must be stopped. */
+    public void deleteOwn() throws IOException {
+        for (Entry backup : own()) {
+            Files.deleteIfExists(RestorePoint.secretsFile(backup.file()));
+            Files.deleteIfExists(backup.file());
+        }
+        Files.deleteIfExists(position());
+        deleteUnfinished();
+    }
+
+    /** Whether a file has the name of another server's scheduled backup of this cluster. */
+    public boolean isOfOtherServer(Path backup) {
+        var name = NAME.matcher(backup.getFileName().toString());
+        return name.matches()
+                && name.group(1).endsWith("-" + cluster + "-")
+                && !name.group(1).equals(prefix);
     }
 
     private static boolean isSealed(Path backup) {

@@ -15,7 +15,7 @@ import java.util.concurrent.Callable;
         name = "leave",
         description = {
             "Takes this machine out of its cluster, and undoes `init` or `join`.",
-            "Drains and deletes its node, removes its member if the others keep a quorum, stops the services, and deletes pods, network rules, keys and data. Backups stay. Data and keys that may be the last copy are set aside."
+            "Drains and deletes its node, removes its member if the others keep a quorum, stops the services, and deletes pods, network rules, keys and data. Backups stay, without their recovery key, unless another server has its own. Data and keys that may be the last copy are set aside."
         },
         sortOptions = false,
         mixinStandardHelpOptions = true)

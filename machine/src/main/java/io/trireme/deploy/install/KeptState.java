@@ -2,6 +2,7 @@ package io.trireme.deploy.install;
 
 import io.trireme.api.io.Durable;
 import io.trireme.deploy.config.ConfigText;
+import io.trireme.deploy.pki.DurableFile;
 import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.deploy.pki.RecoveryKeys;
 import io.trireme.store.ratis.files.DamagedData;
@@ -21,37 +22,64 @@ import java.util.Optional;
 
 /**
  * The places where {@code leave} keeps a store and keys that may be the last copy. The keys stay
- * below /etc, since the store's disk must not hold what decrypts it.
+ * below /etc, since the store's disk must not hold what decrypts it. Old data and retired recovery
+ * keys are kept in any case, because servers that joined later lack them.
  */
-record KeptState(MachineFiles files, Path data, Path keys) {
-    static KeptState at(MachineFiles files, Instant now) {
-        String name = "left-" + now.truncatedTo(ChronoUnit.MILLIS).toString().replace(":", "");
-        return new KeptState(files, files.serverState().resolve(name), files.etc().resolve(name));
+record KeptState(MachineFiles files, Path data, Path keys, Elsewhere elsewhere) {
+    /** The state that other servers are known to have. */
+    enum Elsewhere {
+        NOTHING,
+        KEYS,
+        KEYS_AND_DATA
     }
 
-    /** Whether the server has old data or retired keys, which servers that joined later lack. */
-    boolean hasOlderCopies() throws IOException {
-        if (!RecoveryKeys.retiredIds(files.pki()).isEmpty()) {
-            return true;
-        }
+    static KeptState at(MachineFiles files, Instant now, Elsewhere elsewhere) {
+        String name = "left-" + now.truncatedTo(ChronoUnit.MILLIS).toString().replace(":", "");
+        return new KeptState(
+                files, files.serverState().resolve(name), files.etc().resolve(name), elsewhere);
+    }
+
+    private List<Path> retiredKeys() throws IOException {
+        return RecoveryKeys.retiredIds(files.pki()).stream()
+                .map(id -> RecoveryKeys.retiredFile(files.pki(), id))
+                .toList();
+    }
+
+    private List<Path> olderStores() throws IOException {
         try (var inStore = Files.list(files.store())) {
-            return inStore.anyMatch(DamagedData::isCopy);
+            return inStore.filter(DamagedData::isCopy).toList();
         } catch (NoSuchFileException _) {
             // The operator has moved data-dir, and `leave` deletes nothing there.
-            return false;
+            return List.of();
         }
     }
 
-    /** Empty on a worker, which has nothing to keep. */
+    private boolean keepsStore() throws IOException {
+        return elsewhere != Elsewhere.KEYS_AND_DATA && MachineFiles.hasContent(files.store());
+    }
+
+    private boolean keepsKeys() throws IOException {
+        return elsewhere == Elsewhere.NOTHING && MachineFiles.hasContent(files.pki());
+    }
+
+    private boolean keepsAudit() throws IOException {
+        return elsewhere != Elsewhere.KEYS_AND_DATA && MachineFiles.hasContent(files.audit());
+    }
+
+    /** Empty if there is nothing to keep, as on a worker. */
     Optional<String> describe() throws IOException {
         var parts = new ArrayList<String>();
-        if (MachineFiles.hasContent(files.store())) {
+        if (keepsStore()) {
             parts.add("the store in " + data);
+        } else if (!olderStores().isEmpty()) {
+            parts.add("the data from before a repair or recovery in " + data);
         }
-        if (MachineFiles.hasContent(files.pki())) {
+        if (keepsKeys()) {
             parts.add("the keys and the configuration in " + keys);
+        } else if (!retiredKeys().isEmpty()) {
+            parts.add("the retired recovery keys in " + keys);
         }
-        if (MachineFiles.hasContent(files.audit())) {
+        if (keepsAudit()) {
             parts.add("the audit log in " + audit());
         }
         return Optional.of(String.join(", and ", parts)).filter(text -> !text.isEmpty());
@@ -59,7 +87,7 @@ record KeptState(MachineFiles files, Path data, Path keys) {
 
     /** The server must be stopped. The originals that remain can be deleted afterwards. */
     void keep() throws IOException {
-        if (MachineFiles.hasContent(files.pki())) {
+        if (keepsKeys()) {
             PrivateFolder.make(keys);
             copy(files.pki(), keys.resolve("pki"));
             if (Files.exists(files.serverConfig())) {
@@ -70,14 +98,33 @@ record KeptState(MachineFiles files, Path data, Path keys) {
                                 .replace(files.store().toString(), data.toString())
                                 .replace(files.pki().toString(), keys.resolve("pki").toString()));
             }
+        } else {
+            for (Path key : retiredKeys()) {
+                PrivateFolder.make(keys);
+                DurableFile.write(keys.resolve(key.getFileName()), Files.readAllBytes(key), true);
+            }
         }
-        moveIfUsed(files.store(), data);
-        moveIfUsed(files.audit(), audit());
+        if (keepsStore()) {
+            moveIfUsed(files.store(), data);
+        } else {
+            for (Path store : olderStores()) {
+                PrivateFolder.make(data);
+                moveIfUsed(store, data.resolve(store.getFileName()));
+            }
+        }
+        if (keepsAudit()) {
+            moveIfUsed(files.audit(), audit());
+        }
     }
 
     /** Whether {@link #keep} covers a part of the machine's state. */
     boolean covers(Path state) {
-        return List.of(files.store(), files.pki(), files.serverConfig()).contains(state);
+        return switch (elsewhere) {
+            case NOTHING ->
+                    List.of(files.store(), files.pki(), files.serverConfig()).contains(state);
+            case KEYS -> state.equals(files.store());
+            case KEYS_AND_DATA -> false;
+        };
     }
 
     private Path audit() {

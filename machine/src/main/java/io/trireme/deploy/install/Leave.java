@@ -6,8 +6,10 @@ import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
 import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.backup.BackupDirectory;
+import io.trireme.deploy.backups.BackupInventory;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.install.KeptState.Elsewhere;
 import io.trireme.deploy.install.MemberRemovalPlan.Peer;
 import io.trireme.deploy.join.JoinApi;
 import io.trireme.deploy.join.JoinClient;
@@ -38,8 +40,10 @@ public final class Leave {
     private final Options options;
     private final List<Step> steps = new ArrayList<>();
 
-    /** Whether this server was seen as a ready member beside others, which thus have its data. */
-    private boolean replicated;
+    private Elsewhere elsewhere = Elsewhere.NOTHING;
+
+    /** Whether the others also have backups that take the place of this server's. */
+    private boolean backedUp;
 
     /**
      * @param force whether to leave the cluster as it is and only clean this machine
@@ -125,10 +129,13 @@ public final class Leave {
                             + "; try again, or use --force to clean only this machine",
                     e);
         }
+        planCleanup(server);
+    }
+
+    private void planCleanup(Optional<ServerConfig> server) throws IOException {
         MachineFiles files = machine.files();
-        var aside = KeptState.at(files, machine.now());
-        Optional<String> keeps =
-                replicated && !aside.hasOlderCopies() ? Optional.empty() : aside.describe();
+        var aside = KeptState.at(files, machine.now(), elsewhere);
+        Optional<String> keeps = aside.describe();
         // The cleanup does it, once it has stopped the server.
         keeps.ifPresent(
                 what ->
@@ -139,8 +146,16 @@ public final class Leave {
                                                 + "; they may be the last copy, so delete them yourself",
                                         () -> {})));
         Optional<Path> archive =
-                server.filter(_ -> replicated).map(config -> new BackupDirectory(config).archive());
-        planRecoveryKey(server, archive);
+                server.filter(_ -> elsewhere == Elsewhere.KEYS_AND_DATA)
+                        .map(config -> new BackupDirectory(config).archive());
+        if (elsewhere != Elsewhere.NOTHING) {
+            planRedundantCopies(server.orElseThrow());
+        } else {
+            planRecoveryKey(server);
+        }
+        if (!options.force()) {
+            planUserData();
+        }
         String state =
                 Stream.concat(files.ownState().stream(), archive.stream())
                         .filter(Files::exists)
@@ -154,6 +169,9 @@ public final class Leave {
                         () -> {
                             machine.wipe(options.force(), keeps.map(_ -> aside));
                             if (archive.isPresent()) {
+                                if (backedUp) {
+                                    new BackupDirectory(server.orElseThrow()).deleteOwn();
+                                }
                                 MachineFiles.delete(archive.get());
                                 MachineFiles.deleteIfEmpty(archive.get());
                                 MachineFiles.deleteIfEmpty(files.backups());
@@ -162,26 +180,58 @@ public final class Leave {
                         }));
     }
 
-    private static boolean hasOtherFiles(Path directory, Optional<Path> deleted)
-            throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return false;
+    /** The recovery key goes in any case, because it opens the cluster's backups. */
+    private void planRedundantCopies(ServerConfig server) throws IOException {
+        Path backups = server.backups().directory();
+        if (!new BackupDirectory(server).all().isEmpty()) {
+            // The cleanup does it, once it has stopped the server.
+            steps.add(
+                    new Step(
+                            backedUp
+                                    ? "delete this server's scheduled backups in %s, since another server has its own"
+                                            .formatted(backups)
+                                    : "keep the backups in %s; their recovery key stays only on the other servers"
+                                            .formatted(backups),
+                            () -> {}));
         }
-        try (var files = Files.list(directory)) {
-            return files.anyMatch(
-                    file -> !file.endsWith("lost+found") && !deleted.equals(Optional.of(file)));
+        List<Path> keys = new RedundantCopies(machine.files(), server).earlierKeys();
+        if (!keys.isEmpty()) {
+            steps.add(
+                    new Step(
+                            "delete the cluster's keys that an earlier `leave` has kept: "
+                                    + join(keys),
+                            () -> {
+                                for (Path key : keys) {
+                                    Files.delete(key);
+                                }
+                            }));
         }
     }
 
+    private void planUserData() throws IOException {
+        UserData userData = UserData.find(machine.files());
+        if (!userData.files().isEmpty()) {
+            steps.add(
+                    new Step(
+                            "overwrite the secrets file or token in "
+                                    + join(userData.files())
+                                    + "; a cloud keeps its own copy of the user data",
+                            () -> userData.erase(machine::report)));
+        }
+    }
+
+    private static String join(List<Path> paths) {
+        return paths.stream().map(Path::toString).collect(Collectors.joining(", "));
+    }
+
     /** Backups cannot be restored on new machines without their key, which is in pki-dir. */
-    private void planRecoveryKey(Optional<ServerConfig> server, Optional<Path> deletedArchive)
-            throws IOException {
+    private void planRecoveryKey(Optional<ServerConfig> server) throws IOException {
         MachineFiles files = machine.files();
-        Path backups = server.map(config -> config.backups().directory()).orElse(files.backups());
-        boolean hasBackups = hasOtherFiles(backups, deletedArchive);
-        if ((replicated && !hasBackups) || !Files.exists(files.recoveryKey())) {
+        if (!Files.exists(files.recoveryKey())) {
             return;
         }
+        Path backups = server.map(config -> config.backups().directory()).orElse(files.backups());
+        boolean hasBackups = MachineFiles.hasContent(backups);
         String cluster = server.map(ServerConfig::clusterId).orElse(UUID.randomUUID().toString());
         Path kept = files.etc().resolve("recovery-" + cluster.replaceAll("[^\\w-]", "_") + ".key");
         steps.add(
@@ -243,10 +293,8 @@ public final class Leave {
                 }
             }
         }
-        replicated =
-                !others.isEmpty()
-                        && peers.stream().anyMatch(peer -> peer.name().equals(server.name()))
-                        && isReady(apiOf(server.raftBind(), server), server);
+        compareWith(
+                others, server, peers.stream().anyMatch(peer -> peer.name().equals(server.name())));
         var stop =
                 new Step(
                         "stop the server, which transfers its leadership",
@@ -274,6 +322,27 @@ public final class Leave {
                     throw new IOException(
                             "the other servers would have no quorum without this one, so nothing was changed; see `trireme status`, and repair or remove those that are not ready");
         }
+    }
+
+    /**
+     * Ready servers of the same cluster have its keys. They are known to have this server's data
+     * only if it is a ready member too.
+     */
+    private void compareWith(List<URI> others, ServerConfig server, boolean member)
+            throws IOException, InterruptedException {
+        var copies = new RedundantCopies(machine.files(), server);
+        List<BackupInventory> inventories = copies.inventories(others);
+        if (inventories.isEmpty()) {
+            return;
+        }
+        boolean replicated = member && isReady(apiOf(server.raftBind(), server), server);
+        elsewhere = replicated ? Elsewhere.KEYS_AND_DATA : Elsewhere.KEYS;
+        backedUp =
+                replicated
+                        && copies.areBackupsRedundant(
+                                inventories.stream()
+                                        .flatMap(one -> one.backups().stream())
+                                        .toList());
     }
 
     /** A member of this name at another address may be this machine's replacement. */

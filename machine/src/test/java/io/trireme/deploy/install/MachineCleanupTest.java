@@ -1,18 +1,21 @@
 package io.trireme.deploy.install;
 
-import io.trireme.deploy.pki.BootstrapPki;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.trireme.api.names.IpRange;
 import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.backup.BackupDirectory;
+import io.trireme.deploy.backups.BackupInventory;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.ClusterTokens;
+import io.trireme.deploy.pki.BootstrapPki;
 import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.deploy.wait.Wait;
 import io.trireme.node.agent.CaHash;
@@ -39,6 +42,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The files that the commands delete and keep, on a server without a node in a temporary root. */
 @Tag("linux")
@@ -153,12 +157,114 @@ final class MachineCleanupTest {
 
     @Test
     void movedStoreAndDamagedRetiredKeyDoNotPreventLeaving() throws Exception {
-        var kept = KeptState.at(files, machine.now());
-        assertFalse(kept.hasOlderCopies());
+        var kept = KeptState.at(files, machine.now(), KeptState.Elsewhere.KEYS_AND_DATA);
+        assertEquals(Optional.empty(), kept.describe());
 
         write(files.pki().resolve("recovery-retired-0123456789abcdef.key"), "damaged");
 
-        assertTrue(kept.hasOlderCopies());
+        assertEquals(Optional.of("the retired recovery keys in " + kept.keys()), kept.describe());
+    }
+
+    @Test
+    void serverOfALivingClusterKeepsOnlyWhatLaterServersLack() throws Exception {
+        install(Map.of());
+        write(files.pki().resolve("ca.key"), "ca");
+        write(files.pki().resolve("recovery-retired-0123456789abcdef.key"), "retired");
+        write(files.store().resolve("damaged-1/member"), "old");
+        var kept = KeptState.at(files, machine.now(), KeptState.Elsewhere.KEYS_AND_DATA);
+
+        machine.wipe(false, Optional.of(kept));
+
+        try (var left = Files.walk(files.root())) {
+            assertEquals(
+                    Set.of(
+                            files.mountTable(),
+                            kept.data().resolve("damaged-1/member"),
+                            kept.keys().resolve("recovery-retired-0123456789abcdef.key")),
+                    left.filter(Files::isRegularFile).collect(Collectors.toSet()));
+        }
+    }
+
+    @Test
+    void stoppedServerOfALivingClusterKeepsItsStoreWithoutKeys() throws Exception {
+        install(Map.of());
+        var kept = KeptState.at(files, machine.now(), KeptState.Elsewhere.KEYS);
+
+        machine.wipe(false, Optional.of(kept));
+
+        assertTrue(Files.exists(kept.data().resolve("data")));
+        assertFalse(Files.exists(files.etc()));
+    }
+
+    @Test
+    void backupsAreRedundantOnlyBesideAnotherServersSealedBackupOfThisCluster() throws Exception {
+        var server = install(Map.of()).validate();
+        String own =
+                new BackupDirectory(server)
+                        .archive()
+                        .toString()
+                        .replace("archive", "20300102T030405Z.backup");
+        String others = own.replace("trireme-a-", "trireme-b-");
+        String foreign = "/b/trireme-b-00000000-20300102T030405Z.backup";
+        var copies = new RedundantCopies(files, server);
+
+        assertTrue(copies.areBackupsRedundant(List.of(listed(others, true))));
+        assertFalse(
+                copies.areBackupsRedundant(
+                        List.of(listed(own, true), listed(others, false), listed(foreign, true))));
+        var onNas = install(Map.of("backup-dir", root.resolve("nas").toString())).validate();
+        assertFalse(
+                new RedundantCopies(files, onNas)
+                        .areBackupsRedundant(List.of(listed(others, true))));
+    }
+
+    private static BackupInventory.BackupFile listed(String file, boolean secrets) {
+        return new BackupInventory.BackupFile(file, "2030-01-02T03:04:05Z", 1, secrets);
+    }
+
+    @Test
+    void keysOfAnEarlierLeaveAreRedundantIfTheyOpenThisCluster() throws Exception {
+        var server = install(Map.of()).validate();
+        write(files.pki().resolve("ca.key"), "ca");
+        var redundant =
+                Map.of(
+                        "recovery-id.key", "key",
+                        "left-1/pki/ca.key", "ca",
+                        "left-1/pki/admin.key", "earlier",
+                        "left-1/pki/recovery.key", "key");
+        var needed =
+                Map.of(
+                        "recovery-other.key", "other",
+                        "left-1/pki/encryption.key", "earlier",
+                        "left-2/pki/ca.key", "other",
+                        "left-2/pki/admin.key", "other");
+        for (var kept : List.of(redundant, needed)) {
+            for (var file : kept.entrySet()) {
+                write(files.etc().resolve(file.getKey()), file.getValue());
+            }
+        }
+
+        assertEquals(
+                redundant.keySet().stream().map(files.etc()::resolve).collect(Collectors.toSet()),
+                Set.copyOf(new RedundantCopies(files, server).earlierKeys()));
+    }
+
+    @Test
+    void secretsInUserDataAreOverwrittenAndAllOtherBytesStay() throws Exception {
+        String secrets = secretsExpiring(machine.now()).text();
+        String token = "abcdef.0123456789abcdef." + "a".repeat(64);
+        Path cache = files.root().resolve("var/lib/cloud/instances/i-1/obj.pkl");
+        write(cache.resolveSibling("boot-finished"), "");
+        Files.writeString(cache, "\u0080\u00ff " + secrets + "\n" + token + "\n", ISO_8859_1);
+        UserData found = UserData.find(files);
+        assertEquals(List.of(cache), found.files());
+
+        found.erase(reported::add);
+
+        assertEquals(
+                "\u0080\u00ff %s\n%s\n"
+                        .formatted("x".repeat(secrets.length()), "x".repeat(token.length())),
+                Files.readString(cache, ISO_8859_1));
     }
 
     @Test
@@ -431,7 +537,11 @@ final class MachineCleanupTest {
 
     @Test
     void denialOfPodMetadataSurvivesAChangeOfTheAgentsOptions() throws Exception {
-        var env = AgentEnv.of(new HostPort("192.0.2.11", 6443), new CaHash("0".repeat(64)), spec(Map.of()));
+        var env =
+                AgentEnv.of(
+                        new HostPort("192.0.2.11", 6443),
+                        new CaHash("0".repeat(64)),
+                        spec(Map.of()));
         write(files.agentEnv(), env.withoutPodMetadata().text());
 
         AgentEnv.read(files).withAddress("192.0.2.12").writeOptions(files);
