@@ -201,9 +201,9 @@ final class AgentOptions {
     @Option(
             names = "--pod-metadata-access",
             paramLabel = "MODE",
-            defaultValue = "${env:TRIREME_POD_METADATA_ACCESS:-allow}",
+            defaultValue = "${env:TRIREME_POD_METADATA_ACCESS}",
             description =
-                    "whether pods reach the cloud's metadata service: allow, deny (default: TRIREME_POD_METADATA_ACCESS, or else allow)")
+                    "whether pods reach the cloud's metadata service: allow, deny (default: TRIREME_POD_METADATA_ACCESS; without it, deny if /etc/trireme-setup/options.yaml exists, or else allow)")
     private String podMetadataAccess;
 
     @Mixin private KubeletPolicyOptions policy;
@@ -253,6 +253,7 @@ final class AgentOptions {
 
     private boolean podMetadataAccess() {
         return switch (podMetadataAccess) {
+            case null -> !MachineFiles.SYSTEM.isFromTemplate();
             case "allow" -> true;
             case "deny" -> false;
             default ->

@@ -158,6 +158,11 @@ public record MachineFiles(Path root) {
         return Files.exists(installRecord());
     }
 
+    /** Whether a cloud-init template or the Ansible role, of any release, has set it up. */
+    public boolean isFromTemplate() {
+        return Files.exists(root.resolve("etc/trireme-setup/options.yaml"));
+    }
+
     /** The test of sd_booted(3). */
     public boolean hasSystemd() {
         return Files.isDirectory(root.resolve("run/systemd/system"));

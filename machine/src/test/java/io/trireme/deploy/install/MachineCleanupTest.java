@@ -550,6 +550,16 @@ final class MachineCleanupTest {
                 Map.of("TRIREME_POD_METADATA_ACCESS", "deny"), AgentEnv.read(files).environment());
     }
 
+    @Test
+    void machineFromATemplateIsRecognisedByTheFileThatTheTemplateWrites() throws Exception {
+        assertFalse(files.isFromTemplate());
+        String template = Files.readString(Path.of("../deploy/unattended/cloud-init/worker.yaml"));
+
+        write(root.resolve(template.replaceFirst("(?s).*?path: /(\\S+).*", "$1")), "");
+
+        assertTrue(files.isFromTemplate());
+    }
+
     private static PreparedSecrets secretsExpiring(Instant expiry) throws IOException {
         Duration day = Duration.ofDays(1);
         Instant written = expiry.minus(day);
