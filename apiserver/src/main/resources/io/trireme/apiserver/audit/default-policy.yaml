@@ -7,6 +7,20 @@ rules:
   - level: Metadata
     resources:
       - resources: [pods/exec, pods/attach, pods/portforward, nodes/proxy]
+  # Reads of Secrets, except those of the cluster's own components.
+  - level: None
+    userGroups: ["system:nodes"]
+    verbs: [get, list, watch]
+  - level: None
+    users:
+      - "system:apiserver"
+      - "system:kube-controller-manager"
+      - "system:kube-scheduler"
+      - "system:trireme:operations"
+    verbs: [get, list, watch]
+  - level: Metadata
+    resources:
+      - resources: [secrets]
   - level: None
     verbs: [get, list, watch, head, options]
   # Reviews store nothing.

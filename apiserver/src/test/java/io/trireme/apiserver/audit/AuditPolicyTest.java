@@ -139,7 +139,11 @@ class AuditPolicyTest {
             textBlock =
                     """
         joe | dev | POST NS/secrets | Metadata
-        joe | dev | GET NS/secrets/s | None
+        joe | dev | GET NS/secrets/s | Metadata
+        joe | dev | GET NS/configmaps/c | None
+        sa | system:serviceaccounts | GET NS/secrets | Metadata
+        node | system:nodes | GET NS/secrets/s | None
+        system:kube-controller-manager | none | GET NS/secrets | None
         joe | dev | GET NS/pods/p/exec | Metadata
         joe | dev | GET /api/v1/nodes/a/proxy/exec/n/p/c | Metadata
         joe | dev | POST /trireme/v1/join | Metadata
@@ -157,7 +161,7 @@ class AuditPolicyTest {
         system:kube-scheduler | none | PUT LEASES/kube-system/leases/kube-scheduler | None
         system:kube-scheduler | none | POST NS/pods/p/binding | Metadata
         """)
-    void defaultPolicyLogsWritesWithoutHeartbeats(
+    void defaultPolicyLogsWritesAndSecretsWithoutHeartbeats(
             String user, String group, String request, String level) {
         assertEquals(level, evaluate(DEFAULT, request, User.of(user, group)).level().toString());
     }
