@@ -1,11 +1,16 @@
 package io.trireme.chaos.nodes;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Executors;
 
 /**
  * The files of {@code trireme prepare} through their expiry, a revocation, a restore and a CA
@@ -63,6 +68,34 @@ final class PreparedSecretsIT {
             succeed(THIRD, worker + " --token-file=new/worker.token");
             succeed(THIRD, "trireme join --no-agent --secrets-file=new/server.secrets" + first);
             assertTrue(succeed(FIRST, "trireme store member list").contains(THIRD));
+        }
+    }
+
+    @Test
+    void filesOfRelease040FormAClusterThatAStoppedServerLeavesWithoutKeys() throws Exception {
+        try (var booted = EmptyMachines.boot();
+                var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            machines = booted;
+            Files.copy(
+                    Path.of("../deploy/src/test/resources/prepared-0.4.0/server.secrets"),
+                    machines.directory().resolve("server.secrets"));
+            String init =
+                    "trireme init --no-agent --secrets-file=server.secrets --server-addresses="
+                            + String.join(",", address(FIRST), address(SECOND), address(THIRD));
+            var installations =
+                    EmptyMachines.NAMES.stream()
+                            .map(name -> threads.submit(() -> succeed(name, init + " 2>&1")))
+                            .toList();
+            for (var installation : installations) {
+                assertTrue(installation.get().contains("holds the cluster's keys"));
+            }
+
+            succeed(THIRD, "kill -9 $(cut -d' ' -f1 /run/trireme-server.pid)");
+            await().atMost(TestNamespace.LIMIT)
+                    .until(() -> machines.type(THIRD, "trireme leave --dry-run").success());
+            succeed(THIRD, "trireme leave");
+
+            succeed(THIRD, "test ! -e /etc/trireme; test -f /var/lib/trireme/left-*/member");
         }
     }
 
