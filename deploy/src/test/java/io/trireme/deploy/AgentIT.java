@@ -583,7 +583,7 @@ final class AgentIT {
     @ParameterizedTest
     @EnumSource(HttpClient.Version.class)
     void deletingANodeEndsItsWatchesAndNoOthers(HttpClient.Version version) throws Exception {
-        String suffix = "-" + version.ordinal();
+        String suffix = version == HttpClient.Version.HTTP_2 ? "-h2" : "-h1";
         try (var revoked = watchOwnNode("watching" + suffix, version);
                 var other = watchOwnNode("bystander" + suffix, version)) {
             deleteNode("watching" + suffix);
