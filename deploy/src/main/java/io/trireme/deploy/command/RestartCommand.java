@@ -1,6 +1,7 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.restart.DrainLoss;
 import io.trireme.deploy.restart.RestartKind;
 import io.trireme.deploy.restart.RestartKind.Scope;
 
@@ -10,6 +11,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.Callable;
 
@@ -49,6 +51,16 @@ public final class RestartCommand implements Callable<Integer> {
             description = "drain and reboot one machine at a time, within the disruption budgets")
     private boolean reboot;
 
+    @Option(
+            names = "--force",
+            description = "with --reboot, also evict pods that have no controller; they are lost")
+    private boolean force;
+
+    @Option(
+            names = "--delete-emptydir-data",
+            description = "with --reboot, also evict pods with emptyDir volumes; that data is lost")
+    private boolean deleteEmptyDirData;
+
     @Parameters(paramLabel = "NAME", description = "the machines (default: all)")
     private List<String> names = List.of();
 
@@ -63,8 +75,18 @@ public final class RestartCommand implements Callable<Integer> {
         if (names.stream().anyMatch(name -> name.replace(",", "").isBlank())) {
             throw new ConfigException("a machine's name is empty");
         }
+        var accepted = EnumSet.noneOf(DrainLoss.class);
+        if (force) {
+            accepted.add(DrainLoss.UNMANAGED_PODS);
+        }
+        if (deleteEmptyDirData) {
+            accepted.add(DrainLoss.EMPTY_DIR_DATA);
+        }
+        if (!reboot && !accepted.isEmpty()) {
+            throw new ConfigException("--force and --delete-emptydir-data need --reboot");
+        }
         Scope scope = servers ? Scope.SERVERS : agents ? Scope.AGENTS : Scope.ALL;
         return operation.run(
-                cluster, RestartKind.NAME, RestartKind.parameters(scope, reboot, names));
+                cluster, RestartKind.NAME, RestartKind.parameters(scope, reboot, names, accepted));
     }
 }

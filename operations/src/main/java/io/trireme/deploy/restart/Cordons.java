@@ -5,6 +5,7 @@ import io.trireme.client.ApiClient;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.deploy.operations.Attempt;
+import io.trireme.deploy.operations.TaskFailedException;
 
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -20,6 +21,9 @@ record Cordons(Supplier<ApiClient> admin) {
     /** Written together with the cordon. Its value is the operation's id. */
     static final String ANNOTATION = "trireme.io/cordoned-for-reboot";
 
+    /** The drain's argument with the losses that it must not cause. */
+    static final String FORBIDDEN_LOSSES = "forbidden-losses";
+
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final int PODS_SHOWN = 5;
 
@@ -31,6 +35,13 @@ record Cordons(Supplier<ApiClient> admin) {
         }
         var drain = new Drain(api, attempt.machine());
         var pods = drain.podsToEvict();
+        // Check again: pods may have come to this node since the plan was confirmed.
+        String forbidden = attempt.claim().task().arguments().getOrDefault(FORBIDDEN_LOSSES, "");
+        Optional<String> objection =
+                DrainLoss.findObjection(DrainLoss.victims(DrainLoss.parse(forbidden), pods));
+        if (objection.isPresent()) {
+            throw new TaskFailedException(objection.get());
+        }
         for (var left = drain.evictRemaining(pods);
                 !left.isEmpty();
                 left = drain.evictRemaining(pods)) {

@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -34,6 +36,7 @@ public record RestartKind(boolean local, Supplier<ApiClient> admin) implements O
 
     public static final String REBOOT = "reboot";
 
+    private static final String ACCEPTED_LOSSES = "accepted-losses";
     private static final String DRAIN = "drain";
     private static final String UNCORDON = "uncordon";
     private static final Duration DRAIN_TIMEOUT = Duration.ofHours(1);
@@ -49,10 +52,19 @@ public record RestartKind(boolean local, Supplier<ApiClient> admin) implements O
 
     /**
      * @param names empty for all machines
+     * @param accepted the losses that a reboot may cause
      */
-    public static Map<String, String> parameters(Scope scope, boolean reboot, List<String> names) {
+    public static Map<String, String> parameters(
+            Scope scope, boolean reboot, List<String> names, Set<DrainLoss> accepted) {
         return Map.of(
-                "scope", scope.name(), "reboot", "" + reboot, "names", String.join(",", names));
+                "scope",
+                scope.name(),
+                "reboot",
+                "" + reboot,
+                "names",
+                String.join(",", names),
+                ACCEPTED_LOSSES,
+                DrainLoss.format(accepted));
     }
 
     @Override
@@ -67,7 +79,8 @@ public record RestartKind(boolean local, Supplier<ApiClient> admin) implements O
     }
 
     @Override
-    public Plan plan(Map<String, String> parameters, ClusterState cluster) {
+    public Plan plan(Map<String, String> parameters, ClusterState cluster)
+            throws InterruptedException {
         Scope scope = scope(parameters.getOrDefault("scope", Scope.ALL.name()));
         boolean reboot = Boolean.parseBoolean(parameters.get("reboot"));
         var names = new TreeSet<>(List.of(parameters.getOrDefault("names", "").split(",")));
@@ -88,11 +101,27 @@ public record RestartKind(boolean local, Supplier<ApiClient> admin) implements O
                         + (machines.size() == 1
                                 ? machines.getFirst().name()
                                 : machines.size() + " machines");
-        List<Step> steps =
-                reboot
-                        ? machines.stream().flatMap(this::rebootSteps).toList()
-                        : restartSteps(machines, scope);
-        return new Plan(NAME, summary, steps, notes(machines, reboot, names.isEmpty()));
+        List<DrainLoss> accepted = DrainLoss.parse(parameters.getOrDefault(ACCEPTED_LOSSES, ""));
+        List<Step> steps = reboot ? planReboot(machines, accepted) : restartSteps(machines, scope);
+        return new Plan(NAME, summary, steps, notes(machines, reboot, accepted, names.isEmpty()));
+    }
+
+    private List<Step> planReboot(List<Machine> machines, List<DrainLoss> accepted)
+            throws InterruptedException {
+        List<DrainLoss> forbidden =
+                Stream.of(DrainLoss.values()).filter(loss -> !accepted.contains(loss)).toList();
+        var evicted = new ArrayList<DrainLoss.Victim>();
+        for (Machine machine : machines) {
+            if (machine.node() && machine.ready() && !forbidden.isEmpty()) {
+                var pods = new Drain(admin.get(), machine.name()).podsToEvict();
+                evicted.addAll(DrainLoss.victims(forbidden, pods));
+            }
+        }
+        Optional<String> objection = DrainLoss.findObjection(evicted);
+        if (objection.isPresent()) {
+            throw new RejectedException("nothing was rebooted, because " + objection.get());
+        }
+        return machines.stream().flatMap(machine -> rebootSteps(machine, forbidden)).toList();
     }
 
     private static Scope scope(String text) {
@@ -149,13 +178,14 @@ public record RestartKind(boolean local, Supplier<ApiClient> admin) implements O
         return Step.of("restart the server of " + name, Restarts.ofServer(name));
     }
 
-    private Stream<Step> rebootSteps(Machine machine) {
+    private Stream<Step> rebootSteps(Machine machine, List<DrainLoss> forbidden) {
         String name = machine.name();
         if (local && machine.server()) {
             return Stream.of(restartServer(name));
         }
         Task reboot = task(Place.HOST, name, REBOOT).withTimeout(REBOOT_TIMEOUT);
-        Task drain = task(Place.CLUSTER, name, DRAIN).withTimeout(DRAIN_TIMEOUT);
+        var losses = Map.of(Cordons.FORBIDDEN_LOSSES, DrainLoss.format(forbidden));
+        Task drain = Task.of(Place.CLUSTER, name, DRAIN, losses).withTimeout(DRAIN_TIMEOUT);
         Task uncordon = task(Place.CLUSTER, name, UNCORDON);
         var steps = new ArrayList<Step>();
         steps.add(
@@ -176,13 +206,18 @@ public record RestartKind(boolean local, Supplier<ApiClient> admin) implements O
         return Task.of(place, machine, action, Map.of());
     }
 
-    private List<String> notes(List<Machine> machines, boolean reboot, boolean all) {
+    private List<String> notes(
+            List<Machine> machines, boolean reboot, List<DrainLoss> accepted, boolean all) {
         var notes = new ArrayList<String>();
         if (machines.stream().anyMatch(Machine::node)) {
             notes.add(
-                    reboot
-                            ? "Pods without a controller, and the data of emptyDir volumes, are lost. A node that is cordoned now stays cordoned."
-                            : "Pods keep running.");
+                    reboot ? "A node that is cordoned now stays cordoned." : "Pods keep running.");
+        }
+        if (accepted.contains(DrainLoss.UNMANAGED_PODS)) {
+            notes.add("Pods without a controller are lost.");
+        }
+        if (accepted.contains(DrainLoss.EMPTY_DIR_DATA)) {
+            notes.add("The data of emptyDir volumes is lost.");
         }
         if (machines.stream().anyMatch(machine -> !machine.server())) {
             notes.add("A worker that is not Ready at its turn is skipped.");

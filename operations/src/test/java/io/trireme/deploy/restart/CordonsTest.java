@@ -14,11 +14,13 @@ import io.trireme.apiserver.registry.TestRegistry;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.loopback.LoopbackTransport;
 import io.trireme.deploy.operations.Attempt;
 import io.trireme.deploy.operations.ClusterState.Machine;
 import io.trireme.deploy.operations.FixedCluster;
 import io.trireme.deploy.operations.Operations;
+import io.trireme.deploy.operations.Plan;
 import io.trireme.deploy.operations.Task;
 import io.trireme.deploy.operations.Task.Place;
 import io.trireme.deploy.operations.TaskFailedException;
@@ -36,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** The drain and the uncordon of a reboot, with real claims, against a registry in memory. */
@@ -108,12 +111,40 @@ final class CordonsTest {
     }
 
     private void createPod(String name) throws InterruptedException {
+        createPod(name, owner("ReplicaSet"), "");
+    }
+
+    private static String owner(String kind) {
+        return "{'apiVersion':'apps/v1','kind':'%s','name':'o','uid':'1','controller':true}"
+                .formatted(kind);
+    }
+
+    private void createPodsThatADrainWouldLose() throws InterruptedException {
+        createNode(false);
+        send("POST", "/api/v1/namespaces", "{'metadata':{'name':'shop'}}");
+        send("POST", "/api/v1/namespaces/shop/serviceaccounts", "{'metadata':{'name':'default'}}");
+        String emptyDir = "{'name':'v','emptyDir':{}}";
+        createPod("bare", "", "");
+        createPod("cache", owner("ReplicaSet"), emptyDir);
+        createPod("daemon", owner("DaemonSet"), emptyDir);
+        createPod("web");
+    }
+
+    private Plan plan(DrainLoss... accepted) throws InterruptedException {
+        return new RestartKind(false, () -> api)
+                .plan(
+                        RestartKind.parameters(
+                                RestartKind.Scope.ALL, true, List.of(), Set.of(accepted)),
+                        new FixedCluster(List.of(new Machine("n", false, true, true))));
+    }
+
+    private void createPod(String name, String owners, String volumes) throws InterruptedException {
         String pods = "/api/v1/namespaces/shop/pods";
         send(
                 "POST",
                 pods,
-                "{'metadata':{'name':'%1$s','labels':{'app':'%1$s'}},'spec':{'nodeName':'n','containers':[{'name':'c','image':'i'}]}}"
-                        .formatted(name));
+                "{'metadata':{'name':'%1$s','labels':{'app':'%1$s'},'ownerReferences':[%2$s]},'spec':{'nodeName':'n','containers':[{'name':'c','image':'i'}],'volumes':[%3$s]}}"
+                        .formatted(name, owners, volumes));
         send(
                 "PATCH",
                 pods + "/" + name + "/status",
@@ -204,5 +235,34 @@ final class CordonsTest {
         assertTrue(isEvicted("web"));
         assertFalse(isEvicted("db"));
         assertTrue(reports.getFirst().contains("disruption budget"), reports::toString);
+    }
+
+    @Test
+    void rebootNamesWhatItWouldLoseAndNeedsAFlagForEachLoss() throws Exception {
+        createPodsThatADrainWouldLose();
+        String bare =
+                "these pods have no controller, so nothing would create them again (pass --force to accept that): shop/bare";
+        String cache =
+                "these pods would lose the data of emptyDir volumes (pass --delete-emptydir-data to accept that): shop/cache";
+
+        assertEquals(
+                "nothing was rebooted, because " + bare + "; and " + cache,
+                assertThrows(RejectedException.class, this::plan).getMessage());
+        assertEquals(
+                "nothing was rebooted, because " + cache,
+                assertThrows(RejectedException.class, () -> plan(DrainLoss.UNMANAGED_PODS))
+                        .getMessage());
+        assertTrue(
+                plan(DrainLoss.values()).notes().contains("Pods without a controller are lost."));
+    }
+
+    @Test
+    void podsThatCameAfterThePlanStopTheDrainBeforeAnyEviction() throws Exception {
+        createPodsThatADrainWouldLose();
+
+        var failure = assertThrows(TaskFailedException.class, () -> cordons.drain(claim()));
+
+        assertTrue(failure.getMessage().contains("shop/bare"), failure::getMessage);
+        assertFalse(isEvicted("bare") || isEvicted("cache") || isEvicted("web"));
     }
 }

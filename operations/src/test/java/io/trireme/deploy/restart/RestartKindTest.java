@@ -26,14 +26,19 @@ final class RestartKindTest {
         return new RestartKind(
                 local,
                 () -> {
-                    throw new AssertionError("a plan needs no API");
+                    throw new AssertionError("a plan that may lose any pod needs no API");
                 });
     }
 
-    private static Plan plan(Scope scope, boolean reboot, String... names) {
+    private static Plan plan(Scope scope, boolean reboot, String... names)
+            throws InterruptedException {
         return kind(false)
                 .plan(
-                        RestartKind.parameters(scope, reboot, List.of(names)),
+                        RestartKind.parameters(
+                                scope,
+                                reboot,
+                                List.of(names),
+                                reboot ? Set.of(DrainLoss.values()) : Set.of()),
                         OperationSimulation.cluster());
     }
 
@@ -50,7 +55,7 @@ final class RestartKindTest {
     }
 
     @Test
-    void serversRestartBeforeAgents() {
+    void serversRestartBeforeAgents() throws Exception {
         assertEquals(
                 List.of(
                         "restart the server of server-2",
@@ -62,7 +67,7 @@ final class RestartKindTest {
     }
 
     @Test
-    void rebootOfAServersMachineNeedsTheOthersQuorumAndIsNeverSkipped() {
+    void rebootOfAServersMachineNeedsTheOthersQuorumAndIsNeverSkipped() throws Exception {
         Plan plan = plan(Scope.ALL, true, "server-1");
 
         assertEquals(
@@ -77,7 +82,7 @@ final class RestartKindTest {
     }
 
     @Test
-    void rebootOfAgentsLeavesServersAloneAndSkipsWorkersThatAreOff() {
+    void rebootOfAgentsLeavesServersAloneAndSkipsWorkersThatAreOff() throws Exception {
         Plan plan = plan(Scope.AGENTS, true);
 
         assertEquals("reboot of 2 machines", plan.summary());
@@ -94,7 +99,7 @@ final class RestartKindTest {
     @Test
     void localClusterWithoutRealNodesCannotReboot() {
         var cluster = new FixedCluster(List.of(new Machine("server-1", true, false, true)));
-        var parameters = RestartKind.parameters(Scope.ALL, true, List.of());
+        var parameters = RestartKind.parameters(Scope.ALL, true, List.of(), Set.of());
 
         assertRejected("no machine to reboot", () -> kind(true).plan(parameters, cluster));
     }
