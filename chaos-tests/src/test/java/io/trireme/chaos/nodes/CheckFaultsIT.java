@@ -58,6 +58,21 @@ final class CheckFaultsIT {
     }
 
     @Test
+    void firewallThatForwardsOnlyPodsPackets() throws Exception {
+        try (var _ = firewall("forward", "ip saddr 172.30.0.1-172.30.0.99 ct state new reject")) {
+            assertFound("not from servers", "node-2 server-to-pod");
+        }
+    }
+
+    /** Only the Service's address leads to the server, as if another server were open. */
+    @Test
+    void firewallThatKeepsPodsFromOneApiEndpoint() throws Exception {
+        try (var _ = firewall("forward", "ct original ip daddr 172.30.0.11 tcp dport 6443 drop")) {
+            assertFound("keeps pods from the API servers", "node-2 pod-to-server");
+        }
+    }
+
+    @Test
     void blockedKubeletPort() throws Exception {
         try (var _ = firewall("input", "tcp dport 10250 drop")) {
             assertFound("cannot reach the kubelet's port", "node-2 logs", "node-2 exec");
@@ -115,7 +130,7 @@ final class CheckFaultsIT {
 
         // The cross-node checks pass only if the pods of the other node run too.
         assertEquals(
-                List.of(NODE + " ok".repeat(13)),
+                List.of(NODE + " ok".repeat(15)),
                 run.out()
                         .lines()
                         .filter(line -> line.startsWith("node-"))

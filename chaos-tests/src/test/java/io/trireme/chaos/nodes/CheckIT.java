@@ -31,7 +31,7 @@ final class CheckIT {
         for (JsonNode node : report.path("nodes")) {
             JsonNode checks = node.path("checks");
             assertEquals(
-                    "conditions start logs exec volume memory pod-to-pod service node-port dns api cross-node mtu",
+                    "conditions start logs exec volume memory pod-to-pod service node-port dns api cross-node mtu pod-to-server server-to-pod",
                     String.join(" ", checks.propertyNames()));
             checks.forEach(result -> assertEquals("passed", result.asString(), run::describe));
         }

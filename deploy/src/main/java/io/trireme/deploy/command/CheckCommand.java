@@ -1,6 +1,7 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.admin.Endpoint;
+import io.trireme.deploy.admin.ServerDiscovery;
 import io.trireme.deploy.check.CheckReport;
 import io.trireme.deploy.check.ClusterCheck;
 import io.trireme.deploy.check.StorageEngine;
@@ -31,7 +32,7 @@ import java.util.concurrent.Callable;
         name = "check",
         description = {
             "Tests every node with real pods, and names the likely cause of each failure.",
-            "Tries the pod network, Services, DNS, the API, logs, exec, volumes and memory limits. Exits with 1 if a check fails."
+            "Tries the pod network, Services, DNS, the API, servers' calls to pods, logs, exec, volumes and memory limits. Exits with 1 if a check fails."
         },
         mixinStandardHelpOptions = true)
 public final class CheckCommand implements Callable<Integer> {
@@ -87,7 +88,7 @@ public final class CheckCommand implements Callable<Integer> {
         CheckReport report =
                 nodes.isEmpty() && cluster.isWorker()
                         ? checkWorker(check, timeout)
-                        : check.asAdmin(endpoint(), nodes);
+                        : check.asAdmin(endpoint(), servers(), nodes);
         format.print(spec.commandLine().getOut(), report, report.text() + "\n");
         return report.passed() ? 0 : 1;
     }
@@ -114,6 +115,16 @@ public final class CheckCommand implements Callable<Integer> {
             }
         }
         return cluster.endpoint();
+    }
+
+    /** A kubeconfig's address may be the only one in reach. */
+    private List<Endpoint> servers() throws IOException, InterruptedException {
+        if (cluster.isRemote()) {
+            return List.of(cluster.endpoint());
+        }
+        try (var client = cluster.client()) {
+            return client.servers().stream().map(ServerDiscovery.Server::endpoint).toList();
+        }
     }
 
     private CheckReport checkWorker(ClusterCheck check, Duration timeout)

@@ -3,6 +3,7 @@ package io.trireme.deploy.install;
 import io.trireme.deploy.address.Membership;
 import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.admin.RejectedException;
+import io.trireme.deploy.admin.ServerDiscovery;
 import io.trireme.deploy.check.CheckReport;
 import io.trireme.deploy.check.ClusterCheck;
 import io.trireme.deploy.config.ServerConfig;
@@ -52,12 +53,14 @@ public final class MachineCheck {
     }
 
     private void reportHealth(ServerConfig server) throws IOException, InterruptedException {
-        var servers =
-                Membership.discovery(
-                        server, Endpoint.adminTls(server.pkiDir()), StatusReader.TIMEOUT);
-        try (var reader = StatusReader.of(servers, StatusReader.TIMEOUT)) {
+        try (var reader = StatusReader.of(discovery(server), StatusReader.TIMEOUT)) {
             machine.result("\n" + Diagnosis.afterStart(reader).textAfterInstall());
         }
+    }
+
+    private static ServerDiscovery discovery(ServerConfig server) {
+        return Membership.discovery(
+                server, Endpoint.adminTls(server.pkiDir()), StatusReader.TIMEOUT);
     }
 
     private Optional<CheckReport> checkNode() throws InterruptedException {
@@ -91,6 +94,9 @@ public final class MachineCheck {
         if (server.isPresent()) {
             return check.asAdmin(
                     Endpoint.asAdmin(server.get().ownApi(), server.get().pkiDir()),
+                    discovery(server.get()).servers().stream()
+                            .map(ServerDiscovery.Server::endpoint)
+                            .toList(),
                     List.of(agent.nodeName()));
         }
         SSLContext tls =

@@ -18,7 +18,9 @@ public enum Check {
     DNS,
     API,
     CROSS_NODE,
-    MTU;
+    MTU,
+    POD_TO_SERVER,
+    SERVER_TO_POD;
 
     /** The name in the table and in JSON. */
     @JsonValue

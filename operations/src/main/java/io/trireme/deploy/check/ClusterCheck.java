@@ -1,5 +1,8 @@
 package io.trireme.deploy.check;
 
+import static java.util.stream.Collectors.toMap;
+import static java.util.stream.Collectors.toSet;
+
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -9,6 +12,7 @@ import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiTransport;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ListOptions;
+import io.trireme.controllers.workload.NodeStates;
 import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.admin.EndpointTransport;
 import io.trireme.deploy.admin.RejectedException;
@@ -39,6 +43,11 @@ public final class ClusterCheck {
     private final Consumer<String> progress;
     private final boolean usesPeer;
 
+    /** The checks between servers and the pods of the nodes whose own network works. */
+    private interface ServerProbes {
+        void run(List<NodeCheck> working) throws InterruptedException;
+    }
+
     /**
      * @param timeout for the checks of one node
      */
@@ -66,9 +75,11 @@ public final class ClusterCheck {
     /**
      * Checks nodes as an administrator.
      *
+     * @param servers those that are to call the pods; empty to skip the checks between pods and
+     *     servers
      * @param names empty for all nodes that run containers
      */
-    public CheckReport asAdmin(Endpoint admin, List<String> names)
+    public CheckReport asAdmin(Endpoint admin, List<Endpoint> servers, List<String> names)
             throws IOException, InterruptedException {
         try (var transport = transport(admin)) {
             var api = new ApiClient(transport);
@@ -83,7 +94,15 @@ public final class ClusterCheck {
                     api,
                     new NamespacePods(
                             api, new PodExec(admin), name, timeouts, NamespacePods.Level.baseline),
-                    NodeSelection.of(real, names, NodeSelection.byLastHeartbeat(leases)));
+                    NodeSelection.of(real, names, NodeSelection.byLastHeartbeat(leases)),
+                    working -> {
+                        if (!servers.isEmpty()) {
+                            Parallel.run(
+                                    List.of(
+                                            () -> probeApiServers(working),
+                                            () -> probeFrom(servers, working, real)));
+                        }
+                    });
         } catch (ApiClientException | ApiUnreachableException e) {
             throw requestFailed(e);
         }
@@ -163,7 +182,8 @@ public final class ClusterCheck {
             return run(
                     api,
                     new ManifestPods(manifests, runtime, name, timeouts),
-                    new NodeSelection(List.of(node), Optional.empty()));
+                    new NodeSelection(List.of(node), Optional.empty()),
+                    ClusterCheck::probeApiServers);
         } catch (ApiClientException | ApiUnreachableException e) {
             throw requestFailed(e);
         } finally {
@@ -171,7 +191,8 @@ public final class ClusterCheck {
         }
     }
 
-    private CheckReport run(ApiClient api, CheckPods pods, NodeSelection nodes)
+    private CheckReport run(
+            ApiClient api, CheckPods pods, NodeSelection nodes, ServerProbes servers)
             throws IOException, InterruptedException {
         List<NodeCheck> all =
                 Stream.concat(nodes.checked().stream(), nodes.peer().stream())
@@ -187,12 +208,45 @@ public final class ClusterCheck {
         try (var cleanup = new Cleanup(pods, progress)) {
             cleanup.prepare();
             Parallel.forEach(all.size(), index -> all.get(index).runLocal(index));
-            probeRing(
-                    all.stream().filter(node -> node.findings().passed(Check.POD_TO_POD)).toList());
+            List<NodeCheck> working =
+                    all.stream().filter(node -> node.findings().passed(Check.POD_TO_POD)).toList();
+            Parallel.run(List.of(() -> probeRing(working), () -> servers.run(working)));
             Parallel.forEach(checked.size(), index -> checked.get(index).readConditions());
         }
         return CheckReport.of(
                 checked.stream().map(node -> node.findings().report(node.name())).toList());
+    }
+
+    private static void probeApiServers(List<NodeCheck> working) throws InterruptedException {
+        var nodes = working.stream().filter(node -> node.findings().passed(Check.API)).toList();
+        Parallel.forEach(nodes.size(), index -> nodes.get(index).probeApiServers());
+    }
+
+    private void probeFrom(List<Endpoint> servers, List<NodeCheck> working, List<Node> all)
+            throws InterruptedException {
+        var pods = working.stream().collect(toMap(NodeCheck::name, NodeCheck::serverPod));
+        var ready =
+                all.stream()
+                        .filter(NodeStates::ready)
+                        .map(node -> node.getMetadata().getName())
+                        .collect(toSet());
+        Parallel.forEach(
+                servers.size(),
+                index -> {
+                    try (var transport = transport(servers.get(index))) {
+                        var results =
+                                new ServerCalls(new ApiClient(transport), timeouts)
+                                        .probe(pods, ready);
+                        working.stream()
+                                .filter(node -> results.containsKey(node.name()))
+                                .forEach(
+                                        node ->
+                                                node.findings()
+                                                        .add(
+                                                                Check.SERVER_TO_POD,
+                                                                results.get(node.name())));
+                    }
+                });
     }
 
     /**

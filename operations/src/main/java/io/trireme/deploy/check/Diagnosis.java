@@ -52,8 +52,8 @@ final class Diagnosis {
                             "install wireguard-tools, and also wireguard-go if the kernel has no WireGuard"),
                     new Symptom(
                             "allowed-destinations",
-                            "the servers may not connect to the node's address",
-                            "add the node's network to allowed-destinations on every server"),
+                            "the servers may not connect to the address of the node or its pods",
+                            "add that address's network to the setting allowed-destinations"),
                     new Symptom(
                             "OutOfpods",
                             "the node is at its pod limit, so it could not be checked; it may be healthy",
@@ -123,10 +123,14 @@ final class Diagnosis {
                     new Advice(
                             "another program has taken port 53, or a firewall drops packets from pods to their node",
                             FREE_PORT_53 + "; accept incoming packets on trireme0");
-            case API ->
+            case API, POD_TO_SERVER ->
                     new Advice(
                             "a firewall keeps pods from the API servers",
                             "open the API's port (TCP 6443 by default) on the servers to the nodes and the pod range");
+            case SERVER_TO_POD ->
+                    new Advice(
+                            "a firewall on the node forwards packets from pods, but not from servers, so webhooks and aggregated APIs fail",
+                            "accept all forwarded packets to the pod range (docs/getting-started/install.md has the commands)");
             case CROSS_NODE -> crossNode(network);
             case MTU ->
                     new Advice(

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.trireme.api.names.PodNetworkMode;
 import io.trireme.api.pod.PodStates;
 import io.trireme.client.ApiCall;
@@ -20,6 +21,7 @@ import io.trireme.node.cri.CriException;
 import io.trireme.node.task.Deadline;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +79,53 @@ final class NodeCheck {
                             () -> attempt(Check.LOGS, this::readLog),
                             () -> attempt(Check.EXEC, this::probeLocal)));
         }
+    }
+
+    /**
+     * Connects to each API server. The Service's address would hide a blocked one, because a
+     * repeated probe reaches another.
+     */
+    void probeApiServers() throws InterruptedException {
+        attempt(
+                Check.EXEC,
+                () -> {
+                    List<String> servers = apiServers();
+                    var results =
+                            run(
+                                    new Probes()
+                                            .add(
+                                                    Check.POD_TO_SERVER,
+                                                    "connect",
+                                                    servers.toArray()));
+                    // A server that has just stopped is still listed for a moment.
+                    if (!servers.isEmpty() && apiServers().containsAll(servers)) {
+                        results.forEach(findings::add);
+                    }
+                });
+    }
+
+    /** The address and the port of each ready endpoint of the Service {@code kubernetes}. */
+    private List<String> apiServers() throws InterruptedException {
+        var servers = new ArrayList<String>();
+        var selector = ListOptions.labels("kubernetes.io/service-name=kubernetes");
+        for (EndpointSlice slice :
+                api.resource(EndpointSlice.class).list("default", selector).items()) {
+            for (var endpoint : slice.getEndpoints()) {
+                if (endpoint.getConditions() == null
+                        || !Boolean.FALSE.equals(endpoint.getConditions().getReady())) {
+                    servers.add(
+                            endpoint.getAddresses().getFirst()
+                                    + " "
+                                    + slice.getPorts().getFirst().getPort());
+                }
+            }
+        }
+        return servers;
+    }
+
+    /** The pod that responds with its name. */
+    ObjectKey serverPod() {
+        return ObjectKey.of(server);
     }
 
     /** Probes another node's server pod, and this node's own through the other node's port. */

@@ -143,8 +143,9 @@ final class ServerActions {
     private Optional<String> findCheckFailure(String node)
             throws IOException, InterruptedException {
         var admin = Endpoint.asAdmin(config.ownApi(), config.pkiDir());
+        // A firewall between pods and servers is no reason to roll an agent back.
         return new ClusterCheck(CHECK_TIMEOUT, new SecureRandom(), _ -> {})
-                .asAdmin(admin, List.of(node)).nodes().stream()
+                .asAdmin(admin, List.of(), List.of(node)).nodes().stream()
                         .flatMap(report -> report.failures().stream())
                         .map(
                                 one ->

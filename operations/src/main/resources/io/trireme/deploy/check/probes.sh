@@ -25,10 +25,16 @@ dns() {
     echo "$(grep -m 1 nameserver /etc/resolv.conf) does not resolve $name"
 }
 
-api() {
-  nc -w 2 "$KUBERNETES_SERVICE_HOST" "$KUBERNETES_SERVICE_PORT" -e true ||
-    echo "cannot connect to $KUBERNETES_SERVICE_HOST port $KUBERNETES_SERVICE_PORT"
+# connect HOST PORT [HOST PORT]...
+connect() {
+  while [ $# != 0 ]; do
+    { nc -w 2 "$1" "$2" -e true || echo "cannot connect to $1 port $2"; } &
+    shift 2
+  done
+  wait
 }
+
+api() { connect "$KUBERNETES_SERVICE_HOST" "$KUBERNETES_SERVICE_PORT"; }
 
 # Uses ICMP, because segmentation offload lets TCP pass virtual links whatever their MTU.
 mtu() {

@@ -52,7 +52,7 @@ final class FindingsTest {
 
         assertFalse(report.passed());
         List<String> lines = report.text().replaceAll(" +", " ").lines().toList();
-        assertEquals("a ok FAIL" + " -".repeat(11), lines.get(1));
+        assertEquals("a ok FAIL" + " -".repeat(13), lines.get(1));
         assertEquals("a: start failed: first second", lines.get(3));
     }
 
