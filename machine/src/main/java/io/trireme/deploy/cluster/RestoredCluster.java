@@ -50,7 +50,12 @@ public final class RestoredCluster {
             Path pkiDir = place.folder().resolve("pki");
             point.installSecrets(pkiDir);
             var cluster = LocalCluster.prepare(place, shape, clock, random);
-            LocalSettings.change(cluster, point.settings(pkiDir), List.of());
+            var settings = point.settings(pkiDir);
+            if (!settings.isEmpty() && !cluster.layout().hasRealNodes()) {
+                // The old cluster had the server's default range, not that of a new local one.
+                settings.putIfAbsent("service-cidr", ServerConfig.SERVICE_CIDR_DEFAULT);
+            }
+            LocalSettings.change(cluster, settings, List.of());
             for (ClusterLayout.Member server : cluster.layout().servers()) {
                 ServerConfig config = cluster.configuration(server.name());
                 point.issueCertificates(config, clock.instant());

@@ -25,6 +25,7 @@ final class ServerFile {
             # What hollow nodes take for themselves, and what is left for others.
             cluster-cidr: 10.64.0.0/10
             node-cidr-mask-size-ipv4: 22
+            service-cidr: 10.0.0.0/16
             """;
 
     private static final String REAL_NETWORK =

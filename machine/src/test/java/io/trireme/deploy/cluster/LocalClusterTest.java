@@ -85,6 +85,11 @@ final class LocalClusterTest {
     }
 
     @Test
+    void hollowClusterHasAddressesForThousandsOfServices() throws IOException {
+        assertEquals("10.0.0.0/16", open(ANY).configuration("server-1").serviceCidr());
+    }
+
+    @Test
     void clusterKeepsItsRuntimeAndUplink() throws IOException {
         open(withRuntime(NodeRuntime.containerd, Optional.of(true)));
 
