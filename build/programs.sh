@@ -131,3 +131,19 @@ need_wireguard() {
 need_static_busybox() {
   if ! command -v busybox >/dev/null || ldd "$(command -v busybox)" >/dev/null 2>&1; then need_package busybox-static; fi
 }
+
+# need_unpacked DIRECTORY PACKAGE...: for packages that would change this machine if they were installed.
+# Tests lay their files over /usr in namespaces of their own.
+need_unpacked() {
+  local directory=$1 package
+  shift
+  [ ! -d "$directory" ] || return 0
+  echo "trireme: unpacking $* into $directory" >&2
+  if [ -z "$apt_updated" ]; then as_root apt-get update -qq && apt_updated=1; fi
+  rm -rf "$directory.new"
+  mkdir -p "$directory.new/usr/lib"
+  (cd "$directory.new" && apt-get download -qq -o APT::Sandbox::User=root "$@") || fail "cannot download $*"
+  for package in "$directory.new"/*.deb; do dpkg-deb --extract "$package" "$directory.new"; done
+  [ ! -d "$directory.new/lib" ] || cp -a "$directory.new/lib/." "$directory.new/usr/lib/"
+  mv "$directory.new" "$directory"
+}

@@ -47,6 +47,17 @@ need_test_programs() {
   need tcpdump "tests capture the packets between nodes" tcpdump
   need_without_service prometheus "tests scrape a cluster with it" prometheus
   need_without_service promtool "it tests the alerts" prometheus promtool
+  need_host_packages
+}
+
+# Tests try the manual's firewall commands, and the exemption from needrestart.
+need_host_packages() {
+  local package
+  for package in dbus-daemon iptables python3-{firewall,nftables} \
+    lib{intl,module-find,proc-processtable,sort-naturally,term-readkey}-perl; do
+    dpkg-query --status "$package" 2>/dev/null | grep -q '^Status: .* installed' || need_package "$package"
+  done
+  need_unpacked "$PWD/target/tools/host-packages" firewalld ufw needrestart
 }
 
 need_add_on_programs() {

@@ -14,6 +14,8 @@ AutoReqProv: no
 Requires: bash, glibc >= %{trireme_glibc}, libstdc++, shadow-utils, tar, cpio, containerd, nftables, conntrack-tools, iproute
 # RHEL 10 has no package of the CNI plugins. `init` and `join` check for their files.
 Recommends: containernetworking-plugins, busybox, iptables, wireguard-tools
+# RHEL 10 has br_netfilter in this package, which its cloud images lack.
+Recommends: (kernel-modules-extra if kernel-modules-core)
 
 %description
 The control plane is three servers of one process each, and every node runs one

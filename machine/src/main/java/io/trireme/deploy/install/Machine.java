@@ -185,7 +185,7 @@ public final class Machine implements AutoCloseable {
         if (agent.isPresent() && !services.isRunning(Service.AGENT)) {
             AgentConfig config = agentParser.apply(agent.get().arguments(files));
             var node = new NodePreflight(checks);
-            node.check(config, !Files.exists(files.agentEnv()));
+            node.check(config, HostFirewall.of(server), !Files.exists(files.agentEnv()));
             server.ifPresent(
                     own -> node.checkWireGuard(own.network().podNetwork(), config.disabled()));
         }

@@ -32,22 +32,29 @@ final class NodePreflight {
             new InetSocketAddress(InetAddress.ofLiteral("127.0.53.53"), 53);
 
     private final Preflight checks;
-    private final Commands commands = new Commands();
+    private final Commands commands;
 
     NodePreflight(Preflight checks) {
+        this(checks, new Commands());
+    }
+
+    NodePreflight(Preflight checks, Commands commands) {
         this.checks = checks;
+        this.commands = commands;
     }
 
     /**
      * @param isNew whether no agent has run on the machine
      */
-    void check(AgentConfig agent, boolean isNew) throws IOException, InterruptedException {
+    void check(AgentConfig agent, HostFirewall firewall, boolean isNew)
+            throws IOException, InterruptedException {
         checkProgram("nft", "nftables");
         checkProgram("ip", "iproute2");
         checkProgram("conntrack", "conntrack");
         checkPodNetwork(agent.disabled());
         if (agent.runs(AgentConfig.Part.NETWORK)) {
-            checkFirewall();
+            checkBridgeFilter(Path.of("/proc/sys/net/bridge"));
+            checkFirewall(firewall);
             if (!isOnPath("iptables")) {
                 checks.warn("iptables is not on the PATH, so pods with a hostPort cannot start");
             }
@@ -201,17 +208,46 @@ final class NodePreflight {
         }
     }
 
-    private void checkFirewall() throws InterruptedException {
+    /**
+     * @param settings the directory that exists while the module is loaded
+     */
+    void checkBridgeFilter(Path settings) throws InterruptedException {
+        if (Files.isDirectory(settings)) {
+            return;
+        }
+        try {
+            commands.run("modprobe", "--dry-run", "br_netfilter");
+        } catch (CommandException e) {
+            checks.fail(
+                    "Services need the kernel module br_netfilter, but "
+                            + e.getMessage()
+                            + "; on RHEL: dnf install kernel-modules-extra-$(uname -r); on Debian: apt-get install kmod linux-image-$(uname -r)");
+        }
+    }
+
+    private void checkFirewall(HostFirewall firewall) throws InterruptedException {
         try {
             String ufw = isOnPath("ufw") ? commands.run("ufw", "status", "verbose") : "";
             if (HostFirewall.isUfwActive(ufw)) {
-                HostFirewall.findUfwProblem(ufw).ifPresent(checks::fail);
+                firewall.findUfwProblem(ufw).ifPresent(checks::fail);
             } else if (isOnPath("nft")) {
-                HostFirewall.suspects(commands.run("nft", "--terse", "list", "ruleset"))
-                        .forEach(checks::warn);
+                String ruleset = commands.run("nft", "--terse", "list", "ruleset");
+                HostFirewall.suspects(ruleset).forEach(checks::warn);
+                if (ruleset.contains("table inet firewalld ")) {
+                    checkFirewalld(firewall);
+                }
             }
         } catch (CommandException e) {
             checks.warn("cannot read the firewall's rules: " + e.getMessage());
+        }
+    }
+
+    private void checkFirewalld(HostFirewall firewall) throws InterruptedException {
+        if (!commands.run("firewall-cmd", "--get-default-zone").strip().equals("trusted")) {
+            firewall.findFirewalldProblem(
+                            commands.run("firewall-cmd", "--list-all-zones"),
+                            commands.run("firewall-cmd", "--list-all-policies"))
+                    .ifPresent(checks::fail);
         }
     }
 

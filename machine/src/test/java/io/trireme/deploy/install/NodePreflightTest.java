@@ -1,6 +1,5 @@
 package io.trireme.deploy.install;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +7,7 @@ import io.trireme.api.names.PodNetworkMode;
 import io.trireme.deploy.admin.RejectedException;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.cri.ContainerdConfig;
+import io.trireme.node.linux.Commands;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,35 +59,17 @@ final class NodePreflightTest {
     }
 
     @Test
-    void ufwNeedsRulesForInputAndForwarding() {
-        String status =
-                "Status: active\nDefault: deny (incoming), allow (outgoing), deny (routed)\n";
-        String input = "Anywhere on trireme0       ALLOW IN    Anywhere\n";
-        String forward = "Anywhere                   ALLOW FWD   Anywhere on trireme0\n";
+    void missingBridgeFilterStopsTheInstallationAndNamesItsPackage(@TempDir Path loaded)
+            throws InterruptedException {
+        Path absent = loaded.resolve("absent");
+        var lacksModule = new NodePreflight(checks, new Commands(List.of("false")));
+        lacksModule.checkBridgeFilter(loaded);
+        new NodePreflight(checks, new Commands(List.of("true"))).checkBridgeFilter(absent);
+        checks.requirePassed();
 
-        String toPods = "10.244.0.0/16              ALLOW FWD   Anywhere\n";
-        String byAddress = "Anywhere ALLOW IN 10.244.0.0/16\nAnywhere ALLOW FWD 10.244.0.0/16\n";
+        lacksModule.checkBridgeFilter(absent);
 
-        for (String two : List.of(input + forward, input + toPods, forward + toPods)) {
-            assertTrue(HostFirewall.findUfwProblem(status + two).isPresent(), two);
-        }
-        assertTrue(HostFirewall.findUfwProblem(status + input + forward + toPods).isEmpty());
-        assertTrue(HostFirewall.findUfwProblem(status + byAddress + toPods).isEmpty());
-    }
-
-    @Test
-    void tableThatDropsAndDoesNotNameTheBridgeIsSuspect() {
-        String table =
-                "table ip %s {\n chain c {\n  type filter hook forward priority filter; policy %s;\n  %s\n }\n}\n";
-
-        var warnings =
-                HostFirewall.suspects(
-                        table.formatted("open", "accept", "")
-                                + table.formatted("filter", "drop", "")
-                                + table.formatted("fixed", "drop", "iifname \"trireme0\" accept"));
-
-        assertEquals(1, warnings.size());
-        assertTrue(warnings.getFirst().contains("(table ip filter)"), warnings::toString);
+        assertFailsWith("dnf install kernel-modules-extra-$(uname -r)");
     }
 
     @Test
