@@ -26,17 +26,6 @@ add_trireme() {
   find "$tree/share" -mindepth 1 -maxdepth 1 ! -name licenses -exec rm -r {} +
 }
 
-# Otherwise each start would unpack them into /tmp, which may be mounted noexec.
-unpack_native_libraries() {
-  local jar ours='(linux64|x86_64)\.so$'
-  [ "$architecture" = amd64 ] || ours='aarch_?64\.so$'
-  mkdir "$work/jars" "$tree/native"
-  for jar in "$tree"/lib/{rocksdbjni,ratis-thirdparty,netty-*-linux}-*.jar; do
-    (cd "$work/jars" && "$jdk/bin/jar" -J-XX:TieredStopAtLevel=1 xf "$jar" META-INF/native librocksdbjni)
-  done
-  find "$work/jars" -regextype posix-extended -regex ".*$ours" -exec mv -t "$tree/native" {} +
-}
-
 # Copies a file of this machine, with its package's license and version.
 add_system_file() {
   local real owner package
@@ -57,7 +46,7 @@ add_system() {
   mkdir -p "$system"/{etc,tmp,usr/share,var/lib/dpkg/status.d}
   # For health checks, and to wait for the kubeconfig and read it.
   for program in sh cat sleep; do add_system_file "/bin/$program"; done
-  libraries=$(LD_LIBRARY_PATH=$tree/runtime/lib/server ldd "$system"/bin/* "$tree"/native/* \
+  libraries=$(LD_LIBRARY_PATH=$tree/runtime/lib/server ldd "$system"/bin/* "$tree"/lib/native/* \
     "$tree"/runtime/{bin/java,lib/{server/libjvm,libnet,libnio,libzip}.so} |
     sed -nE 's|^\t(.* => )?(/.*) \(0x.*|\2|p' | grep -vF "$tree/" | sort -u)
   for library in $libraries; do add_system_file "$library"; done
@@ -75,11 +64,11 @@ add_cache() {
   jars=$(class_path server "$tree/lib")
   echo "trireme: creating the image's AOT cache ..." >&2
   "$tree/runtime/bin/java" "@$here/image.options" "-XX:AOTCacheOutput=$tree/lib/image.aot" \
-    "-Djava.library.path=$tree/native" -cp "$jars" io.trireme.deploy.embedded.ContainerTraining >"$log" 2>&1 ||
+    "-Djava.library.path=$tree/lib/native" -cp "$jars" io.trireme.deploy.embedded.ContainerTraining >"$log" 2>&1 ||
     fail "could not create the AOT cache; see $log"
   cat "$here/image.options" - >"$tree/jvm.options" <<END
 -XX:AOTCache=$home/lib/image.aot
--Djava.library.path=$home/native
+-Djava.library.path=$home/lib/native
 -cp ${jars//"$tree"/$home}
 END
 }
@@ -166,7 +155,6 @@ trap 'rm -rf "$work"' EXIT
 system=$work/system tree=$work/system$home blobs=$work/blobs/sha256
 
 add_trireme
-unpack_native_libraries
 add_system
 add_cache
 write_archive

@@ -36,25 +36,38 @@ choose_jdk() {
   : "${bundled_jdk:=$jdk}"
 }
 
-# replace_rocksdb JAR: the distribution's jar has only this machine's library.
-replace_rocksdb() {
+# trim_rocksdb JAR: leaves only the library for $architecture and glibc in it.
+trim_rocksdb() {
   local jar=$1 release=${1##*-}
-  maven -N dependency:unpack "-Dartifact=org.rocksdb:rocksdbjni:${release%.jar}" \
-    "-DoutputDirectory=$work/rocksdb" "-DmarkersDirectory=$work/markers"
+  mkdir "$work/rocksdb"
+  if is_foreign; then
+    # The distribution's jar has only this machine's libraries.
+    maven -N dependency:unpack "-Dartifact=org.rocksdb:rocksdbjni:${release%.jar}" \
+      "-DoutputDirectory=$work/rocksdb" "-DmarkersDirectory=$work/markers"
+  else
+    (cd "$work/rocksdb" && "$jdk/bin/jar" --extract --file "$jar")
+  fi
   find "$work/rocksdb" -name 'librocksdbjni-*' ! -name "$rocksdb_library" -delete
   "$jdk/bin/jar" --create --no-manifest --file "$jar" -C "$work/rocksdb" .
 }
 
-# check_native_code TREE: requires that all of it is there and is for $architecture. Sets $glibc to the version that it needs.
-check_native_code() {
-  local tree=$1 file jar headers versions=
+# unpack_native_libraries TREE: into lib/native. Otherwise each start would unpack them into /tmp or the
+# data directory, which may be mounted noexec.
+unpack_native_libraries() {
+  local tree=$1 jar
   local libraries=("$rocksdb_library"
     META-INF/native/lib{,org_apache_ratis_thirdparty_}netty_{tcnative_linux,transport_native_epoll}_"$netty_cpu.so")
-  mkdir "$work/native"
+  mkdir "$work/native" "$tree/lib/native"
   for jar in "$tree"/lib/{rocksdbjni-*,ratis-thirdparty-*,*-linux-*}.jar; do
-    (cd "$work/native" && "$jdk/bin/jar" --extract --file "$jar" "${libraries[@]}")
+    (cd "$work/native" && "$jdk/bin/jar" -J-XX:TieredStopAtLevel=1 --extract --file "$jar" "${libraries[@]}")
   done
-  for file in "${libraries[@]/#/$work/native/}" "$tree"/runtime/{bin/*,lib/{jexec,jspawnhelper,*.so,server/*.so}}; do
+  mv -t "$tree/lib/native" "${libraries[@]/#/$work/native/}" || fail "the jars lack a native library"
+}
+
+# check_native_code TREE: requires that all of it is there and is for $architecture. Sets $glibc to the version that it needs.
+check_native_code() {
+  local tree=$1 file headers versions=
+  for file in "$tree"/lib/native/* "$tree"/runtime/{bin/*,lib/{jexec,jspawnhelper,*.so,server/*.so}}; do
     headers=$(LC_ALL=C readelf --wide --file-header --segments --version-info "$file") ||
       fail "the package lacks ${file##*/}"
     grep -q "Machine:.*$elf_machine" <<<"$headers" || fail "${file##*/} is not for $architecture"

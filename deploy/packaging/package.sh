@@ -59,7 +59,8 @@ lay_out() {
     case ${jar##*/} in *-linux-"$netty_cpu".jar) ;; *-linux-*.jar | *-osx-*.jar | *-windows-*.jar) continue ;; esac
     install -m 644 "$jar" "$tree/lib/"
   done
-  if is_foreign; then replace_rocksdb "$tree"/lib/rocksdbjni-*.jar; fi
+  trim_rocksdb "$tree"/lib/rocksdbjni-*.jar
+  unpack_native_libraries "$tree"
   linked=$(runtime)
   cp -a "$linked" "$tree/runtime"
   ln -s java "$tree/runtime/bin/kubelet"

@@ -92,8 +92,9 @@ public final class RocksRows implements Rows, AutoCloseable {
     }
 
     /**
-     * Unpacked under one name in a folder of ours: RocksDB's default is a new file of 60 MB in the
-     * system's temporary folder, which stays there when the process is killed.
+     * Loads a package's library from {@code java.library.path}. Otherwise it is unpacked under one
+     * name in a directory of ours: RocksDB's default is a new file in the system's temporary
+     * directory, which stays there when the process is killed.
      */
     static void loadLibrary(Path library) {
         try {
@@ -102,6 +103,11 @@ public final class RocksRows implements Rows, AutoCloseable {
             RocksDB.loadLibrary();
         } catch (IOException e) {
             throw new UncheckedIOException("RocksDB cannot be unpacked into " + library, e);
+        } catch (UnsatisfiedLinkError e) {
+            throw new UncheckedIOException(
+                    "cannot load RocksDB from %s: %s; if that file system is mounted noexec, run Trireme from a package"
+                            .formatted(library, e.getMessage()),
+                    new IOException(e));
         }
     }
 
