@@ -65,7 +65,7 @@ lay_out() {
   cp -a "$linked" "$tree/runtime"
   ln -s java "$tree/runtime/bin/kubelet"
   install -m 644 "$root/LICENSE" "$root"/{README,CHANGELOG,NOTICE,SECURITY}.md "$tree/"
-  install -m 644 "$root"/deploy/three-nodes/*.{service,timer,path} "$tree/share/systemd/"
+  install -m 644 "$root"/deploy/three-nodes/*.{service,timer,path,conf} "$tree/share/systemd/"
   install -m 644 "$root"/deploy/{three-nodes,examples}/*.yaml "$root"/deploy/three-nodes/*.json "$tree/share/examples/"
   install -m 755 "$root/deploy/examples/outside-client.sh" "$tree/share/examples/"
   cp -r "$root"/deploy/unattended/{cloud-init,ansible} "$tree/share/"
@@ -124,6 +124,7 @@ lay_out_system() {
   cp -al "$work/$name" "$system/opt/trireme"
   ln -s /opt/trireme/bin/trireme "$system/usr/bin/trireme"
   install -D -m 644 -t "$system/$2" "$share"/systemd/trireme-{{server,agent,operation,setup@}.service,operation.path}
+  install -D -m 644 "$share/systemd/trireme-needrestart.conf" "$system/etc/needrestart/conf.d/trireme.conf"
   install -D -m 644 "$share/completion/trireme.bash" "$system/usr/share/bash-completion/completions/trireme"
   install -D -m 644 "$share/completion/_trireme" "$system/usr/share/zsh/$3/_trireme"
   install -D -m 644 "$root/LICENSE" "$system/usr/share/doc/trireme/copyright"
@@ -164,7 +165,7 @@ write_deb() {
   install -m 755 "$here"/debian/{preinst,postinst,prerm,postrm} "$deb/DEBIAN/"
   sed -e "s/@VERSION@/$version+$build/" -e "s/@ARCHITECTURE@/$architecture/" -e "s/@GLIBC@/$glibc/" \
     -e "s/@SIZE@/$(du -sk "$deb" | cut -f1)/" "$here/debian/control" >"$deb/DEBIAN/control"
-  (cd "$deb" && find opt usr lib -type f -exec md5sum {} + >DEBIAN/md5sums)
+  (cd "$deb" && find etc opt usr lib -type f -exec md5sum {} + >DEBIAN/md5sums)
   # With SOURCE_DATE_EPOCH, dpkg-deb would change the jars' modification times.
   env -u SOURCE_DATE_EPOCH dpkg-deb --root-owner-group -Zgzip -z6 --build "$deb" "$work/deb.new" >/dev/null
   mv "$work/deb.new" "$file"

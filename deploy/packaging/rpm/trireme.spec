@@ -27,6 +27,7 @@ cp -al "%{trireme_files}"/. "%{buildroot}"/
 
 %files
 %defattr(-,root,root,-)
+/etc/needrestart/conf.d/trireme.conf
 /opt/trireme
 /usr/bin/trireme
 /usr/lib/systemd/system/*

@@ -96,7 +96,7 @@ record DebVariants(Path deb, Path directory) {
                 sed -i "/^Version:/s/\\$/.$2/" DEBIAN/control
                 sed -i "/^id=/s/\\$/.$2/" opt/trireme/lib/build.properties
                 rm DEBIAN/md5sums
-                find opt usr lib -type f -exec md5sum {} + >DEBIAN/md5sums
+                find etc opt usr lib -type f -exec md5sum {} + >DEBIAN/md5sums
                 env -u SOURCE_DATE_EPOCH dpkg-deb --root-owner-group -Zgzip -z1 --build . "../$2.deb"
                 """
                         .formatted(edit),

@@ -28,11 +28,23 @@ final class NoexecIT {
     @Test
     void serverLoadsItsNativeLibrariesFromThePackage(@TempDir Path directory) throws Exception {
         Path checkout = TriremeScript.require().script().getParent();
-        Programs.HOST.output(checkout + "/deploy/packaging/package.sh", checkout + "/deploy/target/dist", directory + "/tree", "tree");
+        Programs.HOST.output(
+                checkout + "/deploy/packaging/package.sh",
+                checkout + "/deploy/target/dist",
+                directory + "/tree",
+                "tree");
 
         List<Path> loaded =
                 Programs.HOST
-                        .output("unshare", "--pid", "--kill-child", "--mount-proc", "bash", "-ec", SERVE, directory.toString())
+                        .output(
+                                "unshare",
+                                "--pid",
+                                "--kill-child",
+                                "--mount-proc",
+                                "bash",
+                                "-ec",
+                                SERVE,
+                                directory.toString())
                         .lines()
                         .map(Path::of)
                         .toList();

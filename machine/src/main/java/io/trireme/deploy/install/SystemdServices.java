@@ -75,29 +75,42 @@ final class SystemdServices implements Services {
             throw new ConfigException(
                     "systemd cannot run Trireme from " + home + "; move it to /opt/trireme");
         }
-        Path packaged = home.resolve("share/systemd").resolve(unit);
-        Path source =
+        if (!Files.exists(needrestartExemption())) {
+            writeOwn(needrestartExemption(), readShipped("trireme-needrestart.conf"));
+        }
+        writeOwn(
+                ownUnit(unit),
+                readShipped(unit)
+                        .replace("/opt/trireme", linked ? "/opt/trireme" : home.toString()));
+    }
+
+    private String readShipped(String name) throws IOException {
+        Path packaged = home.resolve("share/systemd").resolve(name);
+        return Files.readString(
                 Files.exists(packaged)
                         ? packaged
-                        : home.resolve("deploy/three-nodes").resolve(unit);
-        Durable.createDirectories(ownUnit(unit).getParent());
-        MachineFiles.write(
-                ownUnit(unit),
-                MARK
-                        + Files.readString(source)
-                                .replace(
-                                        "/opt/trireme", linked ? "/opt/trireme" : home.toString()));
-        Files.setPosixFilePermissions(ownUnit(unit), PosixFilePermissions.fromString("rw-r--r--"));
+                        : home.resolve("deploy/three-nodes").resolve(name));
+    }
+
+    private static void writeOwn(Path file, String text) throws IOException {
+        Durable.createDirectories(file.getParent());
+        MachineFiles.write(file, MARK + text);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+    }
+
+    private static boolean isOwn(Path file) throws IOException {
+        return Files.exists(file) && Files.readString(file).startsWith(MARK);
+    }
+
+    private Path needrestartExemption() {
+        return files.root().resolve("etc/needrestart/conf.d/trireme.conf");
     }
 
     /** The server's unit has no capabilities. It gets two if it needs them. */
     private void allowVirtualIp() throws IOException {
         if (Files.readAllLines(files.serverConfig()).stream()
                 .anyMatch(line -> line.startsWith(VirtualIpSettings.KEY + ":"))) {
-            Durable.createDirectories(virtualIpDropIn().getParent());
-            MachineFiles.write(virtualIpDropIn(), MARK + VIRTUAL_IP_DROP_IN);
-            Files.setPosixFilePermissions(
-                    virtualIpDropIn(), PosixFilePermissions.fromString("rw-r--r--"));
+            writeOwn(virtualIpDropIn(), VIRTUAL_IP_DROP_IN);
         }
     }
 
@@ -176,9 +189,13 @@ final class SystemdServices implements Services {
     }
 
     private void deleteOwnUnit(String unit) throws IOException, InterruptedException {
-        if (Files.exists(ownUnit(unit)) && Files.readString(ownUnit(unit)).startsWith(MARK)) {
+        if (isOwn(ownUnit(unit))) {
             Files.delete(ownUnit(unit));
             run("systemctl", "daemon-reload");
+        }
+        if (Stream.of(Service.values()).map(Service::unit).noneMatch(this::hasUnit)
+                && isOwn(needrestartExemption())) {
+            Files.delete(needrestartExemption());
         }
     }
 

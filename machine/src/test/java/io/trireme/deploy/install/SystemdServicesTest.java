@@ -102,6 +102,20 @@ final class SystemdServicesTest {
     }
 
     @Test
+    void tarballIsExemptFromNeedrestartWhileItHasAService() throws Exception {
+        var services = new SystemdServices(files, Path.of("./.."), fake);
+        Path exemption = root.resolve("etc/needrestart/conf.d/trireme.conf");
+        services.start(Service.SERVER);
+        services.start(Service.AGENT);
+
+        services.remove(Service.AGENT);
+        assertTrue(Files.readString(exemption).contains("override_rc"));
+
+        services.remove(Service.SERVER);
+        assertFalse(Files.exists(exemption));
+    }
+
+    @Test
     void runnerGetsItsUnitsAndLosesThePathUnitFirst() throws Exception {
         var services = new SystemdServices(files, Path.of("./.."), fake);
         Path units = root.resolve("etc/systemd/system");
