@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Pulls from a real registry with TLS and a password. Only node-1 has the image beforehand. */
 @Tag("add-ons")
@@ -55,9 +54,18 @@ final class RegistryIT {
             }
             awaitPullFailure("wrong-password", "401 Unauthorized");
             awaitPullFailure("missing-tag", IMAGE + ":2: not found");
+
+            createPod("stranger", "IfNotPresent", ":1", List.of("wrong"));
+            createPod("stranger-by-digest", "IfNotPresent", "@" + digest, List.of("wrong"));
+            awaitPullFailure("stranger", "401 Unauthorized");
+            awaitPullFailure("stranger-by-digest", "401 Unauthorized");
         }
         createPod("registry-down", ":1", "right");
         awaitPullFailure("registry-down", REGISTRY + ": connect: connection refused");
+        createPod("owner", "IfNotPresent", ":1", List.of("right"));
+        namespace.awaitReady("owner");
+        createPod("no-secret", "IfNotPresent", ":1", List.of());
+        awaitPullFailure("no-secret", "connection refused");
     }
 
     /** containerd reads a registry's CA from its directory, without the agent's help. */
@@ -68,6 +76,10 @@ final class RegistryIT {
     }
 
     private void createPod(String name, String version, String... secrets) {
+        createPod(name, "Always", version, List.of(secrets));
+    }
+
+    private void createPod(String name, String policy, String version, List<String> secrets) {
         namespace.create(
                 """
     apiVersion: v1
@@ -77,12 +89,13 @@ final class RegistryIT {
       nodeName: node-2
       terminationGracePeriodSeconds: 1
       imagePullSecrets: %s
-      containers: [{name: main, image: '%s', imagePullPolicy: Always, command: [/sleep, '3600']}]
+      containers: [{name: main, image: '%s', imagePullPolicy: %s, command: [/sleep, '3600']}]
     """
                         .formatted(
                                 name,
-                                Stream.of(secrets).map("{name: %s}"::formatted).toList(),
-                                IMAGE + version));
+                                secrets.stream().map("{name: %s}"::formatted).toList(),
+                                IMAGE + version,
+                                policy));
     }
 
     private void awaitPullFailure(String pod, String cause) {

@@ -45,6 +45,7 @@ public final class ImageArchives {
     private final Path directory;
     private final ContainerRuntime runtime;
     private final Ctr ctr;
+    private final PullRecords records;
     private final NodeEvents events;
     private final Runnable onImport;
     private final Map<Path, Attempt> attempts = new TreeMap<>();
@@ -58,10 +59,15 @@ public final class ImageArchives {
     private volatile boolean synced;
 
     public ImageArchives(
-            Path directory, ContainerRuntime runtime, NodeEvents events, Runnable onImport) {
+            Path directory,
+            ContainerRuntime runtime,
+            PullRecords records,
+            NodeEvents events,
+            Runnable onImport) {
         this.directory = directory;
         this.runtime = runtime;
         this.ctr = new Ctr(runtime);
+        this.records = records;
         this.events = events;
         this.onImport = onImport;
     }
@@ -202,7 +208,7 @@ public final class ImageArchives {
             for (String alias : image.aliases()) {
                 ctr.tag(image.imported(), alias);
             }
-            var _ = ctr.awaitListed(image.reference().canonical());
+            records.grant(ctr.awaitListed(image.reference().canonical()), ImageGrants.ANYONE);
         }
     }
 }

@@ -71,12 +71,21 @@ public final class ImageFetcher implements PeerImages {
         lock.lockInterruptibly();
         try {
             Optional<Cri.Image> present = runtime.findImage(query.image());
-            if (present.isPresent()) {
-                return new PulledImage(present.get(), Optional.empty());
-            }
             slots.acquire();
             try {
-                return fetchFromAny(query, image, ImageSources.fetch(client, query));
+                // The node may have the image for another tenant, so the decision is still needed.
+                ImageSources sources = ImageSources.fetch(client, query);
+                return present.filter(
+                                        one ->
+                                                ImageGrants.isNamed(one, sources.digest())
+                                                        || ImageGrants.isNamed(
+                                                                one,
+                                                                image.withDigest(sources.digest())
+                                                                        .canonical()))
+                                .isPresent()
+                        ? new PulledImage(
+                                present.get(), Optional.of(sources.peers().getFirst().name()))
+                        : fetchFromAny(query, image, sources);
             } finally {
                 slots.release();
             }

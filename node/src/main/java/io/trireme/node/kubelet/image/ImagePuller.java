@@ -1,5 +1,6 @@
 package io.trireme.node.kubelet.image;
 
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.trireme.api.pod.PodOrigin;
@@ -9,15 +10,18 @@ import io.trireme.client.events.EventRecorder;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.v1.Cri;
+import io.trireme.node.kubelet.pod.ContainerStatuses;
 import io.trireme.node.kubelet.reference.ReferencedObjects;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 
-/** The node's pulls. Each blocks its caller. */
+/** The node's pulls, and the check that a pod may use a present image. Each blocks its caller. */
 public final class ImagePuller {
     private static final int PARALLEL_PULLS_MAX = 5;
 
@@ -27,28 +31,51 @@ public final class ImagePuller {
      */
     private static final String ABSENT_DIGEST = "@sha256:" + "0".repeat(64);
 
+    /**
+     * @param secretUid empty for a credential of the node, or for none
+     */
+    private record Credential(Optional<Cri.AuthConfig> auth, Optional<String> secretUid) {
+        static final Credential ANONYMOUS = new Credential(Optional.empty(), Optional.empty());
+
+        /** As in Kubernetes, a Secret keeps its images when its password changes. */
+        List<String> grants() {
+            return secretUid
+                    .map(
+                            uid ->
+                                    List.of(
+                                            ImageGrants.ofSecret(uid),
+                                            ImageGrants.ofCredential(auth.orElseThrow())))
+                    .orElse(ImageGrants.ANYONE);
+        }
+    }
+
     private final ContainerRuntime runtime;
     private final ReferencedObjects references;
     private final NodeCredentials node;
+    private final PullRecords records;
     private final BuiltInImages builtIn;
     private final Optional<PeerFallback> fallback;
     private final Semaphore slots = new Semaphore(PARALLEL_PULLS_MAX, true);
 
-    /** A puller that never asks other nodes. */
-    public ImagePuller(
-            ContainerRuntime runtime, ReferencedObjects references, NodeCredentials node) {
-        this(runtime, references, node, Optional.empty());
-    }
-
+    /**
+     * @param peers empty if other nodes are never asked
+     */
     public ImagePuller(
             ContainerRuntime runtime,
             ReferencedObjects references,
             NodeCredentials node,
+            PullRecords records,
             Optional<PeerImages> peers) {
-        this.fallback = peers.map(found -> new PeerFallback(found, PeerFallback.Timing.DEFAULT));
+        this.fallback =
+                peers.map(
+                        found ->
+                                new PeerFallback(
+                                        query -> transfer(found, query),
+                                        PeerFallback.Timing.DEFAULT));
         this.runtime = runtime;
         this.references = references;
         this.node = node;
+        this.records = records;
         this.builtIn = new BuiltInImages(runtime);
     }
 
@@ -56,8 +83,47 @@ public final class ImagePuller {
         return builtIn;
     }
 
-    Optional<Cri.Image> findPresent(String image) throws InterruptedException {
-        return runtime.findImage(image);
+    public PullRecords records() {
+        return records;
+    }
+
+    /** The image, if the node has it and the pod may use it without asking the registry. */
+    Optional<Cri.Image> findUsable(Pod pod, PodImages.Request wanted) throws InterruptedException {
+        Optional<Cri.Image> present = runtime.findImage(wanted.image());
+        if (present.isEmpty()
+                || records.admits(present.get(), List.of(namespaceGrant(pod)))
+                || hasUsed(pod, wanted, present.get())) {
+            return present;
+        }
+        // The pull that follows reports an unusable Secret.
+        for (Credential credential : secretCredentials(pod, wanted.reference(), _ -> {})) {
+            if (records.admits(present.get(), credential.grants())) {
+                // Only a registry can vouch for the Secret's present password.
+                records.grant(
+                        present.get(),
+                        List.of(ImageGrants.ofSecret(credential.secretUid().orElseThrow())));
+                return present;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** A pod restarts without its pull Secrets, which the saved state never has. */
+    private static boolean hasUsed(Pod pod, PodImages.Request wanted, Cri.Image image) {
+        return pod.getStatus() != null
+                && ContainerStatuses.all(pod.getStatus()).stream()
+                        .filter(status -> !ContainerStatuses.runtimeId(status).isEmpty())
+                        .anyMatch(
+                                status ->
+                                        ImageGrants.isNamed(image, status.getImageID())
+                                                || ImageGrants.isNamed(image, status.getImage())
+                                                || mounts(status, wanted));
+    }
+
+    private static boolean mounts(ContainerStatus status, PodImages.Request wanted) {
+        return status.getVolumeMounts().stream()
+                .anyMatch(
+                        mount -> PodImages.volumePath(mount.getName()).equals(wanted.fieldPath()));
     }
 
     /**
@@ -70,22 +136,43 @@ public final class ImagePuller {
         if (BuiltInImages.NAMES.contains(image)) {
             return new PulledImage(builtIn.require(image), Optional.empty());
         }
-        List<Cri.AuthConfig> credentials = credentials(pod, image, events);
+        List<Credential> credentials = credentials(pod, wanted.reference(), events);
         // Always asks for the registry's present content, and for its check of the credentials.
         // The control plane cannot vouch for a static pod.
         if (fallback.isEmpty() || "Always".equals(wanted.pullPolicy()) || PodOrigin.isStatic(pod)) {
-            return new PulledImage(pull(image, sandbox, credentials), Optional.empty());
+            return new PulledImage(pull(wanted, sandbox, credentials), Optional.empty());
         }
-        String absent = ImageReference.parse(image).orElseThrow().name() + ABSENT_DIGEST;
-        var probe = request(absent, sandbox);
-        credentials.stream().findFirst().ifPresent(probe::setAuth);
-        return fallback.get()
-                .pull(
-                        pod,
-                        image,
-                        () -> pull(image, sandbox, credentials),
-                        () -> runtime.pullImage(probe.build()),
-                        events);
+        var probe = request(wanted.reference().name() + ABSENT_DIGEST, sandbox);
+        credentials.getFirst().auth().ifPresent(probe::setAuth);
+        PulledImage pulled =
+                fallback.get()
+                        .pull(
+                                pod,
+                                image,
+                                () -> pull(wanted, sandbox, credentials),
+                                () -> runtime.pullImage(probe.build()),
+                                events);
+        if (pulled.peer().isPresent()) {
+            // The control plane has checked the pod, but no registry has checked a password.
+            List<String> secrets =
+                    credentials.stream()
+                            .flatMap(one -> one.secretUid().stream())
+                            .map(ImageGrants::ofSecret)
+                            .toList();
+            records.grant(
+                    pulled.image(), secrets.isEmpty() ? List.of(namespaceGrant(pod)) : secrets);
+        }
+        return pulled;
+    }
+
+    private static String namespaceGrant(Pod pod) {
+        return ImageGrants.ofNamespace(pod.getMetadata().getNamespace());
+    }
+
+    private PulledImage transfer(PeerImages peers, ImageSources.Query query)
+            throws IOException, InterruptedException {
+        return records.restrict(
+                ImageReference.parse(query.image()).orElseThrow(), () -> peers.fetch(query));
     }
 
     private static Cri.PullImageRequest.Builder request(
@@ -101,24 +188,23 @@ public final class ImagePuller {
      * @throws CriException the last attempt's failure
      */
     private Cri.Image pull(
-            String image, Cri.PodSandboxConfig sandbox, List<Cri.AuthConfig> candidates)
+            PodImages.Request wanted, Cri.PodSandboxConfig sandbox, List<Credential> candidates)
             throws InterruptedException {
-        var request = request(image, sandbox);
-        Iterator<Cri.AuthConfig> credentials = candidates.iterator();
+        Iterator<Credential> credentials = candidates.iterator();
         slots.acquire();
         try {
             while (true) {
-                if (credentials.hasNext()) {
-                    request.setAuth(credentials.next());
-                }
+                Credential credential = credentials.next();
+                var request = request(wanted.image(), sandbox);
+                credential.auth().ifPresent(request::setAuth);
                 try {
-                    return runtime.findImage(runtime.pullImage(request.build()))
-                            .orElseThrow(
-                                    () ->
-                                            new CriException(
-                                                    CriException.Kind.NOT_FOUND,
-                                                    "NotFound",
-                                                    "the image was removed after its pull"));
+                    Cri.Image image =
+                            credential.secretUid().isPresent()
+                                    ? records.restrict(
+                                            wanted.reference(), () -> pull(request.build()))
+                                    : pull(request.build());
+                    records.grant(image, credential.grants());
+                    return image;
                 } catch (CriException e) {
                     if (!credentials.hasNext()) {
                         throw e;
@@ -130,10 +216,44 @@ public final class ImagePuller {
         }
     }
 
-    private List<Cri.AuthConfig> credentials(Pod pod, String image, EventRecorder events)
+    private Cri.Image pull(Cri.PullImageRequest request) throws InterruptedException {
+        return runtime.findImage(runtime.pullImage(request))
+                .orElseThrow(
+                        () ->
+                                new CriException(
+                                        CriException.Kind.NOT_FOUND,
+                                        "NotFound",
+                                        "the image was removed after its pull"));
+    }
+
+    /** At least one, in the order in which they are tried. */
+    private List<Credential> credentials(Pod pod, ImageReference image, EventRecorder events)
             throws InterruptedException {
-        var reference = ImageReference.parse(image).orElseThrow();
-        var credentials = new ArrayList<Cri.AuthConfig>();
+        var credentials =
+                new ArrayList<>(
+                        secretCredentials(
+                                pod,
+                                image,
+                                failure ->
+                                        events.warning(
+                                                pod, "FailedToRetrieveImagePullSecret", failure)));
+        node.credentials(
+                        image,
+                        failure ->
+                                events.warning(
+                                        pod,
+                                        "FailedToRetrieveImagePullCredentials",
+                                        "Unable to use " + failure))
+                .forEach(
+                        auth ->
+                                credentials.add(
+                                        new Credential(Optional.of(auth), Optional.empty())));
+        return credentials.isEmpty() ? List.of(Credential.ANONYMOUS) : credentials;
+    }
+
+    private List<Credential> secretCredentials(
+            Pod pod, ImageReference image, Consumer<String> failures) throws InterruptedException {
+        var credentials = new ArrayList<Credential>();
         for (var name : pod.getSpec().getImagePullSecrets()) {
             if (name.getName() == null) {
                 continue;
@@ -144,23 +264,17 @@ public final class ImagePuller {
                                 .findSecret(pod.getMetadata().getNamespace(), name.getName())
                                 .orElseThrow(
                                         () -> new IllegalArgumentException("it does not exist"));
-                credentials.addAll(PullSecrets.credentials(secret, reference));
+                for (var auth : PullSecrets.credentials(secret, image)) {
+                    credentials.add(
+                            new Credential(
+                                    Optional.of(auth), Optional.of(secret.getMetadata().getUid())));
+                }
             } catch (IllegalArgumentException | ApiClientException | ApiUnreachableException e) {
-                events.warning(
-                        pod,
-                        "FailedToRetrieveImagePullSecret",
+                failures.accept(
                         "Unable to retrieve some image pull secrets (%s): %s; attempting to pull the image may not succeed."
                                 .formatted(name.getName(), e.getMessage()));
             }
         }
-        credentials.addAll(
-                node.credentials(
-                        reference,
-                        failure ->
-                                events.warning(
-                                        pod,
-                                        "FailedToRetrieveImagePullCredentials",
-                                        "Unable to use " + failure)));
         return credentials;
     }
 }

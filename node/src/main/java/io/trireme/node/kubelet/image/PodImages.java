@@ -34,7 +34,11 @@ public final class PodImages {
      *
      * @param fieldPath of the container or volume
      */
-    public record Request(String fieldPath, String image, String pullPolicy) {}
+    public record Request(String fieldPath, String image, String pullPolicy) {
+        ImageReference reference() {
+            return ImageReference.parse(image).orElseThrow();
+        }
+    }
 
     private record Failure(String message, Deadline at, Deadline retry) {}
 
@@ -62,6 +66,11 @@ public final class PodImages {
         this.worker = worker;
     }
 
+    /** The field path of an image volume. */
+    public static String volumePath(String name) {
+        return "spec.volumes{" + name + "}";
+    }
+
     /** Returns at once, and starts a pull if the policy asks for one. */
     public ImageOutcome ensure(Pod pod, Request request, Cri.PodSandboxConfig sandbox)
             throws InterruptedException {
@@ -81,7 +90,7 @@ public final class PodImages {
             return new ImageOutcome.Pulling();
         }
         if (pull.image.isEmpty() && !"Always".equals(request.pullPolicy())) {
-            pull.image = puller.findPresent(image);
+            pull.image = puller.findUsable(pod, request);
             pull.image.ifPresent(
                     _ ->
                             events.normal(
@@ -96,7 +105,9 @@ public final class PodImages {
         }
         if ("Never".equals(request.pullPolicy())) {
             String message =
-                    "Container image \"" + image + "\" is not present with pull policy of Never";
+                    "Container image \""
+                            + image
+                            + "\" is not present with pull policy of Never, or the pod lacks its pull secret";
             events.warning(pod, "ErrImageNeverPull", message);
             return new ImageOutcome.Unavailable(
                     new Problem("ErrImageNeverPull", message), BACKOFF_MIN);

@@ -7,6 +7,6 @@ import java.util.Optional;
 /**
  * The result of a pull.
  *
- * @param peer the node that sent the image, if one did
+ * @param peer a node that sent the image, or whose copy this node had already
  */
 public record PulledImage(Cri.Image image, Optional<String> peer) {}

@@ -74,7 +74,11 @@ final class Housekeeping implements EvictionManager.Host, NodeEvents, AutoClosea
                         .map(
                                 path ->
                                         new ImageArchives(
-                                                path, runtime, this, workers::imagesChanged));
+                                                path,
+                                                runtime,
+                                                workers.pullRecords(),
+                                                this,
+                                                workers::imagesChanged));
         this.registries =
                 policy.imageFiles()
                         .registryConfig()

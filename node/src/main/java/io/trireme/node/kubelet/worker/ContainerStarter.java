@@ -176,7 +176,7 @@ final class ContainerStarter {
                 parts.environment().resolve(pod, spec, parts.volumes()::readEmptyDirFile);
         var mounts = new ArrayList<>(parts.volumes().mounts(pod, spec, environment));
         for (var mount : spec.getVolumeMounts()) {
-            Optional.ofNullable(present.get(volumePath(mount.getName())))
+            Optional.ofNullable(present.get(PodImages.volumePath(mount.getName())))
                     .ifPresent(image -> mounts.add(imageMount(mount, image, environment)));
         }
         if (mounts.stream().noneMatch(mount -> mount.getContainerPath().equals(HOSTS_PATH))) {
@@ -221,7 +221,7 @@ final class ContainerStarter {
                             .anyMatch(mount -> mount.getName().equals(volume.getName()))) {
                 requests.add(
                         new PodImages.Request(
-                                volumePath(volume.getName()),
+                                PodImages.volumePath(volume.getName()),
                                 volume.getImage().getReference(),
                                 volume.getImage().getPullPolicy()));
             }
@@ -232,10 +232,6 @@ final class ContainerStarter {
                         container.spec().getImage(),
                         container.spec().getImagePullPolicy()));
         return requests;
-    }
-
-    private static String volumePath(String name) {
-        return "spec.volumes{" + name + "}";
     }
 
     /** The runtime keeps the sub-path inside the image. */

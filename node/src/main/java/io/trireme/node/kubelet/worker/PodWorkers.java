@@ -24,6 +24,7 @@ import io.trireme.node.kubelet.fence.NodeGuard;
 import io.trireme.node.kubelet.image.ImagePuller;
 import io.trireme.node.kubelet.image.NodeCredentials;
 import io.trireme.node.kubelet.image.PeerImages;
+import io.trireme.node.kubelet.image.PullRecords;
 import io.trireme.node.kubelet.plugin.PluginRegistry;
 import io.trireme.node.kubelet.pod.HugePages;
 import io.trireme.node.kubelet.pod.PodControl;
@@ -38,6 +39,7 @@ import io.trireme.node.task.Deadline;
 import io.trireme.node.task.Tasks;
 import io.trireme.node.task.Wakeup;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -78,6 +80,7 @@ public final class PodWorkers implements AutoCloseable {
                         context, uid -> find(uid).ifPresent(PodWorker::inputChanged));
         Map<String, Quantity> allocatable = node.allocatable();
         Path root = config.rootDirectory();
+        Path podFiles = root.resolve("pod-files");
         this.plugins = new PluginRegistry(root, context.eventLoops());
         this.reporter = node.reporter();
         var volumes = new VolumeManager(root.resolve("pods"), context, references, allocatable);
@@ -109,11 +112,12 @@ public final class PodWorkers implements AutoCloseable {
                                 node.cgroupMount(),
                                 node.podLimits(),
                                 () -> monitor.health().info().orElseThrow().systemdCgroups()),
-                        new PodFiles(root.resolve("pod-files"), config.podLogsDirectory()),
+                        new PodFiles(podFiles, config.podLogsDirectory()),
                         new ImagePuller(
                                 runtime,
                                 references,
                                 new NodeCredentials(root, config.cloud().credentialProviders()),
+                                new PullRecords(root, runtime, Files.exists(podFiles)),
                                 peers),
                         new Checks(runtime, context.eventLoops()),
                         new PodStatusWriter(context, pods),
@@ -167,6 +171,10 @@ public final class PodWorkers implements AutoCloseable {
         all().stream()
                 .filter(worker -> parts.devices().isNeededBy(worker.pod()))
                 .forEach(PodWorker::inputChanged);
+    }
+
+    public PullRecords pullRecords() {
+        return parts.puller().records();
     }
 
     public NodeFence fence() {

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 
 /** The node's file, and providers that are shell scripts. */
 @Tag("linux")
@@ -85,7 +86,10 @@ final class NodeCredentialsTest {
                 new NodeCredentials(root, providers(CONFIG, SCRIPT.replace("KEY", "Image")));
         var tried = new ArrayList<String>();
         InvocationHandler denyAll =
-                (_, _, arguments) -> {
+                (_, method, arguments) -> {
+                    if (method.getName().equals("images")) {
+                        return List.of();
+                    }
                     tried.add(((Cri.PullImageRequest) arguments[0]).getAuth().getUsername());
                     throw new CriException(CriException.Kind.OTHER, "Unknown", "denied");
                 };
@@ -100,7 +104,13 @@ final class NodeCredentialsTest {
                     Base64.getEncoder().encodeToString(dockerConfig("pod").getBytes(UTF_8));
             node.put(Secret.class, "s", "`data`:{`.dockerconfigjson`:`" + encoded + "`}");
             Pod pod = FakeNode.pod("u", "`imagePullSecrets`:[{`name`:`s`}]");
-            var puller = new ImagePuller(runtime, node.objects, credentials);
+            var puller =
+                    new ImagePuller(
+                            runtime,
+                            node.objects,
+                            credentials,
+                            new PullRecords(root, runtime, false),
+                            Optional.empty());
             assertThrows(
                     CriException.class,
                     () ->

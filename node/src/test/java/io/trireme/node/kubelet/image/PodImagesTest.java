@@ -18,6 +18,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -48,7 +49,13 @@ final class PodImagesTest {
                                 getClass().getClassLoader(),
                                 new Class<?>[] {ContainerRuntime.class},
                                 pull);
-        puller = new ImagePuller(runtime, node.objects, new NodeCredentials(root, List.of()));
+        puller =
+                new ImagePuller(
+                        runtime,
+                        node.objects,
+                        new NodeCredentials(root, List.of()),
+                        new PullRecords(root, runtime, false),
+                        Optional.empty());
     }
 
     @AfterEach

@@ -100,7 +100,7 @@ final class InMemoryRuntime {
                                             .addConditions(ready("NetworkReady")))
                             .build();
             case "findCgroupDriver" -> Optional.empty();
-            case "findImage" -> Optional.of(Cri.Image.getDefaultInstance());
+            case "findImage" -> Optional.of(Cri.Image.newBuilder().addRepoTags(id).build());
             case "images" -> List.of();
             case "sandboxes" ->
                     sandboxes.values().stream()

@@ -23,6 +23,7 @@ import io.trireme.node.kubelet.device.DeviceManager;
 import io.trireme.node.kubelet.env.ContainerEnvironment;
 import io.trireme.node.kubelet.image.ImagePuller;
 import io.trireme.node.kubelet.image.NodeCredentials;
+import io.trireme.node.kubelet.image.PullRecords;
 import io.trireme.node.kubelet.pod.ContainerInstance;
 import io.trireme.node.kubelet.pod.HugePages;
 import io.trireme.node.kubelet.pod.PodAction;
@@ -109,7 +110,11 @@ final class PodActionsTest {
                                 root.resolve("cgroup"), ResourceLimits.of(1000, 0, 0), () -> false),
                         new PodFiles(root.resolve("files"), root.resolve("logs")),
                         new ImagePuller(
-                                runtime, node.objects, new NodeCredentials(root, List.of())),
+                                runtime,
+                                node.objects,
+                                new NodeCredentials(root, List.of()),
+                                new PullRecords(root, runtime, false),
+                                Optional.empty()),
                         null,
                         statusWriter,
                         NetworkGate.OPEN,
@@ -132,7 +137,12 @@ final class PodActionsTest {
     private Object respond(String call, Object[] arguments) throws IOException {
         return switch (call) {
             case "findImage" ->
-                    Optional.of(Cri.Image.newBuilder().setId("id of " + arguments[0]).build());
+                    Optional.of(
+                            Cri.Image.newBuilder()
+                                    .setId("id of " + arguments[0])
+                                    .addRepoTags((String) arguments[0])
+                                    .build());
+            case "images" -> List.of();
             case "createContainer" -> {
                 created = (Cri.ContainerConfig) arguments[1];
                 sandboxConfig = (Cri.PodSandboxConfig) arguments[2];
