@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -27,6 +28,8 @@ final class ImageSourcesIT {
     /** Nothing listens there. */
     private static final String DEAD_REGISTRY = TestRegistry.HOST + ":5445";
 
+    private static final String SERVER_LABEL = "node-role.kubernetes.io/control-plane";
+
     private final RealNodes nodes;
     private final TestNamespace namespace;
     private final Path directory;
@@ -37,8 +40,15 @@ final class ImageSourcesIT {
         this.directory = Files.createDirectory(nodes.cluster().folder().resolve(namespace.name()));
     }
 
+    /** The servers of a local cluster have no nodes, so none would vouch for a tag. */
+    @BeforeEach
+    void trustNode3() throws Exception {
+        namespace.kubectl("label", "node", "node-3", SERVER_LABEL + "=");
+    }
+
     @AfterEach
-    void removeFiles() throws IOException {
+    void cleanUp() throws Exception {
+        namespace.kubectl("label", "node", "node-3", SERVER_LABEL + "-");
         for (String node : RealNodes.NAMES) {
             Files.deleteIfExists(archiveOn(node));
         }

@@ -5,7 +5,6 @@ import io.trireme.node.kubelet.image.ImageReference;
 
 import tools.jackson.databind.JsonNode;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,10 +22,15 @@ import java.util.stream.Stream;
  *
  * <p>A node may send an image only if it has run it for a sibling: a pod of the same namespace that
  * names the same image and has no pull secret that this pod lacks. A node writes its pods' statuses
- * and its own, so a tag needs two nodes that report the same digest for it.
+ * and its own, and one token joins any number of workers. So only servers' nodes say which digest a
+ * tag has.
  */
 final class ImageSourcesPlan {
     private static final Pattern DIGEST = Pattern.compile("(?:^|@)(sha256:[0-9a-f]{64})$");
+
+    /** A node cannot set this label on itself. */
+    private static final String SERVER_LABEL = "node-role.kubernetes.io/control-plane";
+
     private static final Map<String, String> STATUS_FIELDS =
             new TreeMap<>(
                     Map.of(
@@ -47,7 +51,7 @@ final class ImageSourcesPlan {
 
     /**
      * @param neighbours the pods of the pod's namespace
-     * @param nodes all Nodes; read only if the siblings do not settle a tag
+     * @param nodes all Nodes; read only for a tag
      */
     static Outcome plan(
             JsonNode pod,
@@ -66,27 +70,44 @@ final class ImageSourcesPlan {
                 }
             }
         }
-        Optional<Allowed> best =
-                reports.entrySet().stream()
-                        .map(report -> new Allowed(report.getKey(), report.getValue()))
-                        .max(Comparator.comparingInt(allowed -> allowed.senders().size()));
-        if (best.isEmpty()) {
+        if (reports.isEmpty()) {
             return new Denied(
                     "no other node has run it for a pod of this namespace with the same pull secrets");
         }
-        if (image.findDigest().isPresent() || best.get().senders().size() > 1) {
-            return best.get();
+        SortedSet<String> digests =
+                image.findDigest().isPresent()
+                        ? reports.navigableKeySet()
+                        : digestsOnServers(image, reports, nodes.get());
+        if (digests.size() != 1) {
+            return new Denied(
+                    (digests.isEmpty()
+                                    ? "no server's node has its tag"
+                                    : "the servers' nodes report different digests for its tag")
+                            + "; name the image by its digest");
         }
-        for (JsonNode node : nodes.get()) {
-            String name = text(node.at("/metadata/name"));
-            for (String digest : listedDigests(node, image)) {
-                if (reports.containsKey(digest) && !reports.get(digest).contains(name)) {
-                    return new Allowed(digest, reports.get(digest));
-                }
+        return reports.containsKey(digests.first())
+                ? new Allowed(digests.first(), reports.get(digests.first()))
+                : new Denied("no node has run the digest that the servers' nodes have for its tag");
+    }
+
+    /**
+     * @param reports the nodes of the siblings, by the digest that they ran
+     */
+    private static SortedSet<String> digestsOnServers(
+            ImageReference image,
+            Map<String, SortedSet<String>> reports,
+            List<? extends JsonNode> nodes) {
+        var digests = new TreeSet<String>();
+        for (JsonNode node : nodes) {
+            if (node.at("/metadata/labels").has(SERVER_LABEL)) {
+                String name = text(node.at("/metadata/name"));
+                digests.addAll(listedDigests(node, image));
+                reports.keySet().stream()
+                        .filter(digest -> reports.get(digest).contains(name))
+                        .forEach(digests::add);
             }
         }
-        return new Denied(
-                "no two nodes report the same digest for its tag; name the image by its digest");
+        return digests;
     }
 
     static String nodeOf(JsonNode pod) {

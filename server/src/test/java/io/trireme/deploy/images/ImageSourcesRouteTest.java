@@ -20,13 +20,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The pod {@code ns/new} on node {@code n0} needs an image. */
+/** The pod {@code ns/new} on node {@code n0} needs an image. The servers' nodes are n2 and n3. */
 final class ImageSourcesRouteTest implements ObjectReader {
     private static final String GOOD = "sha256:" + "1".repeat(64);
     private static final String EVIL = "sha256:" + "e".repeat(64);
     private static final String NAME = "docker.io/library/app";
     private static final String NO_SIBLING = "no other node has run it";
-    private static final String NO_AGREEMENT = "no two nodes report the same digest";
+    private static final String NOT_ON_A_SERVER = "no server's node has its tag";
 
     private final Map<String, ObjectNode> objects = new TreeMap<>();
     private String image = "app:1";
@@ -63,15 +63,20 @@ final class ImageSourcesRouteTest implements ObjectReader {
     }
 
     private void node(String name, String ready, String listedDigest) {
+        String label =
+                List.of("n2", "n3").contains(name)
+                        ? "node-role.kubernetes.io/control-plane"
+                        : "worker";
         put(
                 "nodes//" + name,
                 """
-                {`metadata`:{`name`:`%s`},`status`:{`conditions`:[{`type`:`Ready`,`status`:`%s`}],
+                {`metadata`:{`name`:`%s`,`labels`:{`%5$s`:``}},
+                 `status`:{`conditions`:[{`type`:`Ready`,`status`:`%s`}],
                  `addresses`:[{`type`:`InternalIP`,`address`:`192.0.2.1`}],
                  `daemonEndpoints`:{`kubeletEndpoint`:{`Port`:10250}},
                  `images`:[{`names`:[`%3$s@%4$s`,`%3$s:1`]}]}}
                 """
-                        .formatted(name, ready, NAME, listedDigest));
+                        .formatted(name, ready, NAME, listedDigest, label));
     }
 
     private ObjectNode pod(String key, String node, String digest) {
@@ -119,18 +124,28 @@ final class ImageSourcesRouteTest implements ObjectReader {
     }
 
     @Test
-    void oneNodeCannotChooseTheDigestHoweverOftenItReportsIt() {
-        pod("ns/a", "n1", EVIL);
-        pod("ns/b", "n1", EVIL);
-        node("n1", "True", EVIL);
-        assertDenied("n0", NO_AGREEMENT);
+    void workersCannotChooseTheDigestHoweverManyReportIt() {
+        for (String worker : List.of("w1", "w2", "w3")) {
+            pod("ns/on-" + worker, worker, EVIL);
+            node(worker, "True", EVIL);
+        }
+        assertDenied("n0", NOT_ON_A_SERVER);
 
-        pod("ns/c", "n2", GOOD);
-        assertDenied("n0", NO_AGREEMENT);
+        node("n2", "True", GOOD);
+        assertDenied("n0", "no node has run the digest");
 
-        pod("ns/d", "n3", GOOD);
-        assertAllowed("n2", "n3");
-        assertDenied("n1", "neither has this pod nor may send");
+        pod("ns/a", "n1", GOOD);
+        assertAllowed("n1");
+        assertDenied("w1", "neither has this pod nor may send");
+    }
+
+    @Test
+    void tagOnWhichServersDisagreeIsNotShared() {
+        pod("ns/a", "n1", GOOD);
+        pod("ns/b", "n2", GOOD);
+        node("n3", "True", EVIL);
+
+        assertDenied("n0", "different digests");
     }
 
     @Test
@@ -149,10 +164,10 @@ final class ImageSourcesRouteTest implements ObjectReader {
         String foreign = "example.com/other@" + EVIL;
         pod("ns/a", "n1", EVIL);
         objects.get("nodes//n2").withArray("/status/images/0/names").add(foreign);
-        assertDenied("n0", NO_AGREEMENT);
+        assertDenied("n0", NOT_ON_A_SERVER);
 
         pod("ns/b", "n2", "").withObject("/status/containerStatuses/0").put("imageID", foreign);
-        assertDenied("n0", NO_AGREEMENT);
+        assertDenied("n0", NOT_ON_A_SERVER);
     }
 
     @Test
