@@ -294,6 +294,17 @@ final class PrivateImagesTest {
     }
 
     @Test
+    void unusedImageWithoutARecordNeedsTheRegistryAlsoAfterARestart() throws Exception {
+        images.add(PULLED);
+        puller = startAgent(true);
+        assertFalse(mayUse(stranger));
+
+        puller = startAgent(true);
+
+        assertFalse(mayUse(stranger));
+    }
+
+    @Test
     void imageThatWasImportedBeforeThereWereRecordsIsOpen() throws Exception {
         images.add(IMPORTED);
         puller = startAgent(true);
