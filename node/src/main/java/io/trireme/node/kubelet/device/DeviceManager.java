@@ -73,7 +73,8 @@ public final class DeviceManager implements AutoCloseable {
         claims.restore(podsOnDisk);
         plugins.start(registry);
         drivers.start(registry);
-        podResources.start(new PodResourcesService(pods, plugins, allocator, claims));
+        var lister = new PodResourcesService(pods, plugins, allocator, claims);
+        podResources.start(lister, lister.asV1alpha1());
     }
 
     /** Adds the resources of device plugins to the Node's status. For one thread. */

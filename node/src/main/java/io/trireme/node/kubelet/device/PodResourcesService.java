@@ -1,8 +1,11 @@
 package io.trireme.node.kubelet.device;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusException;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.trireme.api.pod.PodStates;
 import io.trireme.client.ObjectKey;
@@ -42,6 +45,19 @@ final class PodResourcesService extends PodResourcesListerGrpc.PodResourcesListe
         this.plugins = plugins;
         this.allocator = allocator;
         this.claims = claims;
+    }
+
+    /** The version for older exporters. Its messages have a subset of the same fields. */
+    BindableService asV1alpha1() {
+        String service = "v1alpha1.PodResourcesLister";
+        var method =
+                PodResourcesListerGrpc.getListMethod().toBuilder()
+                        .setFullMethodName(service + "/List")
+                        .build();
+        return () ->
+                ServerServiceDefinition.builder(service)
+                        .addMethod(method, ServerCalls.asyncUnaryCall(this::list))
+                        .build();
     }
 
     @Override

@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.fabric8.kubernetes.api.model.NodeStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.grpc.Status;
+import io.grpc.stub.ClientCalls;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.device.v1.PodResourcesApi.GetRequest;
+import io.trireme.node.kubelet.device.v1.PodResourcesListerGrpc;
 import io.trireme.node.kubelet.deviceplugin.v1beta1.DevicePluginApi;
 import io.trireme.node.kubelet.deviceplugin.v1beta1.DevicePluginApi.ContainerResponse;
 import io.trireme.node.kubelet.deviceplugin.v1beta1.DevicePluginApi.Empty;
@@ -342,6 +344,20 @@ final class DevicePluginsIT {
         assertEquals(List.of("a"), device.getIdsList());
         assertEquals(1, device.getTopology().getNodes(0).getId());
         assertEquals(List.of(pod), node.podResources(api -> api.list(empty)).getPodsList());
+        var alpha =
+                PodResourcesListerGrpc.getListMethod().toBuilder()
+                        .setFullMethodName("v1alpha1.PodResourcesLister/List")
+                        .build();
+        assertEquals(
+                List.of(pod),
+                node.podResources(
+                                api ->
+                                        ClientCalls.blockingUnaryCall(
+                                                api.getChannel(),
+                                                alpha,
+                                                api.getCallOptions(),
+                                                empty))
+                        .getPodsList());
         assertEquals(
                 3, node.podResources(api -> api.getAllocatableResources(empty)).getDevicesCount());
         var missing =
