@@ -39,8 +39,14 @@ public final class ContainerConfigs {
 
     private final Path seccompDirectory;
     private final long nodeMemoryBytes;
+    private final List<String> nodeMaskedPaths;
 
-    public ContainerConfigs(Path seccompDirectory, long nodeMemoryBytes) {
+    /**
+     * @param nodeMaskedPaths are masked besides the paths that every node has
+     */
+    public ContainerConfigs(
+            Path seccompDirectory, long nodeMemoryBytes, List<String> nodeMaskedPaths) {
+        this.nodeMaskedPaths = List.copyOf(nodeMaskedPaths);
         this.seccompDirectory = seccompDirectory;
         this.nodeMemoryBytes = nodeMemoryBytes;
     }
@@ -79,7 +85,11 @@ public final class ContainerConfigs {
                                         .setResources(resources(pod, spec))
                                         .setSecurityContext(
                                                 SecurityContexts.ofContainer(
-                                                        pod, spec, resolved, seccompDirectory)));
+                                                        pod,
+                                                        spec,
+                                                        resolved,
+                                                        seccompDirectory,
+                                                        nodeMaskedPaths)));
         resolved.environment()
                 .forEach(
                         (name, value) ->

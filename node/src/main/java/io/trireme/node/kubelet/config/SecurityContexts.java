@@ -73,7 +73,8 @@ final class SecurityContexts {
             Pod pod,
             Container container,
             ContainerConfigs.Resolved resolved,
-            Path seccompDirectory) {
+            Path seccompDirectory,
+            List<String> nodeMaskedPaths) {
         var shared = podContext(pod);
         var own = own(container);
         var namespaces = namespaces(pod);
@@ -94,7 +95,9 @@ final class SecurityContexts {
         // Only a user namespace makes an unmasked /proc safe.
         if (!"Unmasked".equals(own.getProcMount())
                 || !Boolean.FALSE.equals(pod.getSpec().getHostUsers())) {
-            context.addAllMaskedPaths(MASKED_PATHS).addAllReadonlyPaths(READ_ONLY_PATHS);
+            context.addAllMaskedPaths(MASKED_PATHS)
+                    .addAllMaskedPaths(nodeMaskedPaths)
+                    .addAllReadonlyPaths(READ_ONLY_PATHS);
         }
         setUser(context, pod, container, resolved.image());
         if (own.getCapabilities() != null) {

@@ -107,7 +107,9 @@ public final class PodWorkers implements AutoCloseable {
                         new UserNamespaces(root, Path.of("/etc")),
                         new ContainerEnvironment(context, references, allocatable),
                         new ContainerConfigs(
-                                root.resolve("seccomp"), node.capacity().amount(Amounts.MEMORY)),
+                                root.resolve("seccomp"),
+                                node.capacity().amount(Amounts.MEMORY),
+                                CpuSideChannels.paths(CpuSideChannels.CPUS)),
                         new PodCgroups(
                                 node.cgroupMount(),
                                 node.podLimits(),

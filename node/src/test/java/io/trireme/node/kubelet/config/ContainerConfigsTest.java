@@ -19,11 +19,12 @@ import java.util.Map;
 import java.util.Optional;
 
 class ContainerConfigsTest {
+    private static final String THERMAL = "/sys/devices/system/cpu/cpu0/thermal_throttle";
     private static final Cri.Image ROOT_IMAGE = Cri.Image.newBuilder().setId("sha256:1").build();
 
     private static Cri.ContainerConfig config(String spec, Cri.Image image) {
         Pod pod = Scene.pod(spec);
-        return new ContainerConfigs(Path.of("/seccomp"), 1L << 30)
+        return new ContainerConfigs(Path.of("/seccomp"), 1L << 30, List.of(THERMAL))
                 .of(
                         pod,
                         new PodAction.Start(PodContainer.of(pod).getFirst(), 2, 0),
@@ -66,6 +67,16 @@ class ContainerConfigsTest {
         assertEquals("/seccomp/p.json", context.getSeccomp().getLocalhostRef());
         assertEquals(List.of("ALL"), context.getCapabilities().getDropCapabilitiesList());
         assertTrue(context.getNoNewPrivs());
+    }
+
+    @Test
+    void nodesOwnPathsAreMaskedWithTheUsualOnes() {
+        var context =
+                config("{'containers':[{'name':'a','image':'i'}]}", ROOT_IMAGE)
+                        .getLinux()
+                        .getSecurityContext();
+
+        assertTrue(context.getMaskedPathsList().containsAll(List.of(THERMAL, "/proc/kcore")));
     }
 
     @Test

@@ -105,7 +105,7 @@ final class PodActionsTest {
                         new HugePages(List.of()),
                         new UserNamespaces(root, root),
                         new ContainerEnvironment(context, node.objects, FakeNode.ALLOCATABLE),
-                        new ContainerConfigs(root, 1 << 30),
+                        new ContainerConfigs(root, 1 << 30, List.of()),
                         new PodCgroups(
                                 root.resolve("cgroup"), ResourceLimits.of(1000, 0, 0), () -> false),
                         new PodFiles(root.resolve("files"), root.resolve("logs")),
