@@ -73,8 +73,8 @@ public final class ContainerStatuses {
         status.setStarted(false);
         status.setReady(false);
         status.setLastState(new ContainerState());
-        status.setVolumeMounts(volumeMounts(container));
         List<ContainerInstance> runs = situation.runs(container);
+        status.setVolumeMounts(volumeMounts(container, runs));
         if (runs.isEmpty()) {
             status.setState(beforeFirstRun(container));
         } else {
@@ -209,14 +209,22 @@ public final class ContainerStatuses {
                         .orElse(allocated));
     }
 
-    private static List<VolumeMountStatus> volumeMounts(PodContainer container) {
+    private static List<VolumeMountStatus> volumeMounts(
+            PodContainer container, List<ContainerInstance> runs) {
+        boolean possible =
+                !runs.isEmpty()
+                        && runs.getFirst()
+                                .annotation(RuntimeLabels.RECURSIVE_READ_ONLY)
+                                .isPresent();
         var statuses = new ArrayList<VolumeMountStatus>();
         for (var mount : container.spec().getVolumeMounts()) {
             var status = new VolumeMountStatus();
             status.setName(mount.getName());
             status.setMountPath(mount.getMountPath());
             if (Boolean.TRUE.equals(mount.getReadOnly())) {
-                boolean recursive = "Enabled".equals(mount.getRecursiveReadOnly());
+                String mode = mount.getRecursiveReadOnly();
+                boolean recursive =
+                        "Enabled".equals(mode) || (possible && "IfPossible".equals(mode));
                 status.setReadOnly(true);
                 status.setRecursiveReadOnly(recursive ? "Enabled" : "Disabled");
             }

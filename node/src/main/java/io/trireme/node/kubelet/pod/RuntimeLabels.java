@@ -34,6 +34,9 @@ public final class RuntimeLabels {
     /** The memory request in bytes at the container's start. No cgroup setting shows it. */
     public static final String MEMORY_REQUEST = "trireme.io/memory-request";
 
+    /** Present if the mounts with {@code recursiveReadOnly: IfPossible} are recursive. */
+    public static final String RECURSIVE_READ_ONLY = "trireme.io/recursive-read-only";
+
     /** Present on sidecars, which stop last. */
     public static final String SIDECAR = "trireme.io/sidecar";
 

@@ -17,11 +17,19 @@ public record RuntimeInfo(
         RuntimeFeatures features,
         List<Cri.RuntimeHandler> handlers) {
     public boolean supportsUserNamespaces(String handler) {
+        return featuresOf(handler).getUserNamespaces();
+    }
+
+    public boolean supportsRecursiveReadOnly(String handler) {
+        return featuresOf(handler).getRecursiveReadOnlyMounts();
+    }
+
+    private Cri.RuntimeHandlerFeatures featuresOf(String handler) {
         return handlers.stream()
-                .anyMatch(
-                        known ->
-                                known.getName().equals(handler)
-                                        && known.getFeatures().getUserNamespaces());
+                .filter(known -> known.getName().equals(handler))
+                .map(Cri.RuntimeHandler::getFeatures)
+                .findFirst()
+                .orElse(Cri.RuntimeHandlerFeatures.getDefaultInstance());
     }
 
     /** CRI has no flag for CDI devices, and a runtime without them ignores the field. */

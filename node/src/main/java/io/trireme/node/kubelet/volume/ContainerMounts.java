@@ -171,7 +171,7 @@ final class ContainerMounts {
     private static Cri.Mount.Builder toCri(
             VolumeMount mount, String hostPath, boolean alwaysReadOnly) {
         boolean readOnly = requireNonNullElse(mount.getReadOnly(), false);
-        // IfPossible stays off: a runtime that cannot do it would reject the container.
+        // The caller has turned IfPossible into Enabled if the runtime supports it.
         boolean recursive = "Enabled".equals(mount.getRecursiveReadOnly());
         String mountPath = mount.getMountPath();
         return Cri.Mount.newBuilder()

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.trireme.client.json.ObjectCodec;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.config.ContainerConfigs;
@@ -107,10 +108,15 @@ final class ContainerStarter {
             }
         }
         try {
+            // A runtime handler without recursive mounts would reject the container.
+            boolean recursive =
+                    container.spec().getVolumeMounts().stream()
+                                    .anyMatch(ContainerStarter::isRecursiveIfPossible)
+                            && setup.supportsRecursiveReadOnly(pod);
             var config =
                     parts
                             .containerConfigs()
-                            .of(pod, start, resolve(situation, start, present))
+                            .of(pod, start, resolve(situation, start, present, recursive))
                             .toBuilder()
                             .putAnnotations(
                                     RuntimeLabels.MEMORY_REQUEST,
@@ -122,6 +128,12 @@ final class ContainerStarter {
                         config.toBuilder()
                                 .putAnnotations(
                                         RuntimeLabels.ROUND, String.valueOf(situation.round()))
+                                .build();
+            }
+            if (recursive) {
+                config =
+                        config.toBuilder()
+                                .putAnnotations(RuntimeLabels.RECURSIVE_READ_ONLY, "true")
                                 .build();
             }
             config = parts.devices().configure(pod, config);
@@ -167,14 +179,23 @@ final class ContainerStarter {
     }
 
     private ContainerConfigs.Resolved resolve(
-            PodSituation situation, PodAction.Start start, Map<String, Cri.Image> present)
+            PodSituation situation,
+            PodAction.Start start,
+            Map<String, Cri.Image> present,
+            boolean recursive)
             throws IOException, InterruptedException {
         PodContainer container = start.container();
         Container spec = container.spec();
         Pod pod = parts.statusWriter().withLatestStatus(situation.pod());
         Map<String, String> environment =
                 parts.environment().resolve(pod, spec, parts.volumes()::readEmptyDirFile);
-        var mounts = new ArrayList<>(parts.volumes().mounts(pod, spec, environment));
+        var mounts =
+                new ArrayList<>(
+                        parts.volumes()
+                                .mounts(
+                                        pod,
+                                        recursive ? withRecursiveMounts(spec) : spec,
+                                        environment));
         for (var mount : spec.getVolumeMounts()) {
             Optional.ofNullable(present.get(PodImages.volumePath(mount.getName())))
                     .ifPresent(image -> mounts.add(imageMount(mount, image, environment)));
@@ -198,6 +219,18 @@ final class ContainerStarter {
                 environment,
                 mounts,
                 container.target().map(name -> targetId(situation, name)));
+    }
+
+    private static Container withRecursiveMounts(Container spec) {
+        Container copy = ObjectCodec.copy(spec);
+        copy.getVolumeMounts().stream()
+                .filter(ContainerStarter::isRecursiveIfPossible)
+                .forEach(mount -> mount.setRecursiveReadOnly("Enabled"));
+        return copy;
+    }
+
+    private static boolean isRecursiveIfPossible(VolumeMount mount) {
+        return "IfPossible".equals(mount.getRecursiveReadOnly());
     }
 
     private static String targetId(PodSituation situation, String name) {

@@ -40,6 +40,9 @@ final class PodSetup {
     /** The names of the volumes of the last complete setup; empty before the first. */
     private Optional<List<String>> readyVolumes = Optional.empty();
 
+    /** That of the latest sandbox, so that a container's restart needs no API server. */
+    private Optional<String> sandboxHandler = Optional.empty();
+
     PodSetup(WorkerParts parts, Wakeup worker) {
         this.parts = parts;
         this.worker = worker;
@@ -95,6 +98,7 @@ final class PodSetup {
             String handler = runtimeHandler(pod);
             parts.network()
                     .createSandbox(pod, () -> parts.puller().builtIn().runSandbox(config, handler));
+            sandboxHandler = Optional.of(handler);
             reportIgnoredFields(pod);
             sandboxGate.reset();
             worker.signal();
@@ -201,6 +205,24 @@ final class PodSetup {
                             "UnsupportedField",
                             "This kubelet does not enforce " + String.join(", ", ignored));
         }
+    }
+
+    /** False also if the pod's RuntimeClass was deleted before the agent started. */
+    boolean supportsRecursiveReadOnly(Pod pod) throws InterruptedException {
+        if (sandboxHandler.isEmpty()) {
+            String name = pod.getSpec().getRuntimeClassName();
+            sandboxHandler =
+                    name == null
+                            ? Optional.of("")
+                            : parts.context()
+                                    .client()
+                                    .resource(RuntimeClass.class)
+                                    .find("", name)
+                                    .map(RuntimeClass::getHandler);
+        }
+        return sandboxHandler
+                .filter(parts.monitor().health().info().orElseThrow()::supportsRecursiveReadOnly)
+                .isPresent();
     }
 
     private String runtimeHandler(Pod pod) throws InterruptedException {

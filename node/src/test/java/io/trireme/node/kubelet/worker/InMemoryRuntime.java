@@ -93,7 +93,12 @@ final class InMemoryRuntime {
                             .setFeatures(
                                     Cri.RuntimeFeatures.newBuilder()
                                             .setSupplementalGroupsPolicy(true))
-                            .addRuntimeHandlers(Cri.RuntimeHandler.newBuilder().setName("runc"))
+                            .addRuntimeHandlers(
+                                    Cri.RuntimeHandler.newBuilder()
+                                            .setName("runc")
+                                            .setFeatures(
+                                                    Cri.RuntimeHandlerFeatures.newBuilder()
+                                                            .setRecursiveReadOnlyMounts(true)))
                             .setStatus(
                                     Cri.RuntimeStatus.newBuilder()
                                             .addConditions(ready("RuntimeReady"))

@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.NodeStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.fabric8.kubernetes.api.model.node.v1.RuntimeClass;
 import io.trireme.api.pod.Amounts;
 import io.trireme.api.pod.PodOrigin;
 import io.trireme.api.pod.PodStates;
@@ -50,6 +51,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
@@ -702,6 +704,34 @@ final class PodWorkersTest {
         NodeStatus status = awaitCondition("Ready", "True");
         assertTrue(status.getFeatures().getSupplementalGroupsPolicy());
         assertEquals("runc", status.getRuntimeHandlers().getFirst().getName());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"runc, Enabled", "runsc, Disabled"})
+    void mountIsRecursivelyReadOnlyIfThePodsRuntimeHandlerCanDoThat(
+            String handler, String reported) {
+        node.server.add(
+                FakeNode.parse(
+                        RuntimeClass.class,
+                        "{`metadata`:{`name`:`c`},`handler`:`" + handler + "`}"));
+        start();
+        await().until(() -> !node.server.stored(Node.class).isEmpty());
+        node.server.add(
+                FakeNode.parse(
+                        Pod.class,
+                        """
+                        {`metadata`:{`namespace`:`ns`,`name`:`web`},`status`:{`phase`:`Pending`,`qosClass`:`BestEffort`},
+                         `spec`:{`nodeName`:`n1`,`runtimeClassName`:`c`,`volumes`:[{`name`:`v`,`emptyDir`:{}}],`containers`:[{`name`:`a`,`image`:`app:1`,
+                          `volumeMounts`:[{`name`:`v`,`mountPath`:`/v`,`readOnly`:true,`recursiveReadOnly`:`IfPossible`}]}]}}
+                        """));
+
+        var status =
+                awaitPod("web", PodStates::ready).getStatus().getContainerStatuses().getFirst();
+
+        assertEquals(reported, status.getVolumeMounts().getFirst().getRecursiveReadOnly());
+        assertEquals(
+                reported.equals("Enabled"),
+                runtime.created.getFirst().getMounts(0).getRecursiveReadOnly());
     }
 
     @Test
