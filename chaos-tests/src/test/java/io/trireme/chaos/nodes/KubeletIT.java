@@ -123,6 +123,22 @@ class KubeletIT {
     }
 
     @ConcurrentTest
+    void programsOnTheNodeReachTheKubeletOverLoopback() throws Exception {
+        String curl = "curl --silent --noproxy '*' ";
+
+        assertEquals(
+                "ok", nodes.on(NODE).output("sh", "-c", curl + "http://127.0.0.1:10248/healthz"));
+        assertEquals(
+                "401",
+                nodes.on(NODE)
+                        .output(
+                                "sh",
+                                "-c",
+                                curl
+                                        + "-k -o /dev/null -w '%{http_code}' https://127.0.0.1:10250/pods"));
+    }
+
+    @ConcurrentTest
     void badPodsGetKubernetesReasons() {
         create("missing-image", "containers: [{name: main, image: localhost/trireme/missing:1}]");
         create(

@@ -25,6 +25,7 @@ import io.trireme.node.kubelet.pod.PodFootprint;
 import io.trireme.node.kubelet.server.KubeletReports;
 import io.trireme.node.kubelet.server.KubeletServer;
 import io.trireme.node.kubelet.server.KubeletServerConfig;
+import io.trireme.node.kubelet.server.LocalHealthPort;
 import io.trireme.node.kubelet.status.Machine;
 import io.trireme.node.kubelet.status.NetworkHealth;
 import io.trireme.node.kubelet.volume.LocalVolumeDirectories;
@@ -281,7 +282,8 @@ public final class Agent implements AutoCloseable {
         return new PolicyGates(sources, enforcer);
     }
 
-    private void startKubelet(InetAddress clusterDns, NetworkGate gate) throws IOException {
+    private void startKubelet(InetAddress clusterDns, NetworkGate gate)
+            throws IOException, InterruptedException {
         AgentConfig.KubeletSettings settings = config.kubelet();
         var runtime = add(GrpcContainerRuntime.open(settings.runtimeSocket(), node.eventLoops()));
         var kubeletConfig =
@@ -342,21 +344,27 @@ public final class Agent implements AutoCloseable {
         trust.addServingCertificate(certificate.rotation());
         var bind = new InetSocketAddress(config.nodeAddress(), settings.port());
         try {
-            add(
-                    KubeletServer.open(
-                            new KubeletServerConfig(
-                                    bind, cluster.trust()::cas, certificate::current),
-                            node,
-                            runtime,
-                            kubelet,
-                            new KubeletReports(
-                                    kubeletConfig,
-                                    kubelet::healthProblems,
-                                    kubelet.statistics(),
-                                    kubelet.probeMetrics())));
+            var server =
+                    add(
+                            KubeletServer.open(
+                                    new KubeletServerConfig(
+                                            bind, cluster.trust()::cas, certificate::current),
+                                    node,
+                                    runtime,
+                                    kubelet,
+                                    new KubeletReports(
+                                            kubeletConfig,
+                                            kubelet::healthProblems,
+                                            kubelet.statistics(),
+                                            kubelet.probeMetrics())));
+            server.listenAlso(config.nodeAddresses());
+            server.listenAlso(List.of(LocalHealthPort.ADDRESS.getAddress()));
         } catch (ServerStartException e) {
             throw new IOException(e.getMessage(), e);
         }
+        add(
+                LocalHealthPort.open(
+                        LocalHealthPort.ADDRESS, node.eventLoops(), kubelet::healthProblems));
     }
 
     private InetAddress clusterDns() throws IOException, InterruptedException {

@@ -3,6 +3,7 @@ package io.trireme.node.proxy;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.trireme.client.ObjectKey;
+import io.trireme.node.http.HttpPort;
 import io.trireme.node.proxy.ServicePlan.HealthCheck;
 
 import tools.jackson.databind.node.JsonNodeFactory;

@@ -2,6 +2,7 @@ package io.trireme.node.proxy;
 
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.trireme.node.NodeContext;
+import io.trireme.node.http.HttpPort;
 
 import tools.jackson.databind.node.JsonNodeFactory;
 

@@ -11,6 +11,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.trireme.client.ObjectKey;
 import io.trireme.node.LeakedConnections;
+import io.trireme.node.http.HttpPort;
 import io.trireme.node.proxy.ServicePlan.HealthCheck;
 
 import org.junit.jupiter.api.AfterEach;

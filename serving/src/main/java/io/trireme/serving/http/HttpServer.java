@@ -35,6 +35,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -73,7 +74,7 @@ public final class HttpServer implements AutoCloseable {
     private final AtomicLong refusalsTold =
             new AtomicLong(System.nanoTime() - REFUSALS_TOLD_EVERY.toNanos());
 
-    private Channel listener;
+    private final List<Channel> listeners = new CopyOnWriteArrayList<>();
 
     private HttpServer(
             HttpListener config,
@@ -149,7 +150,7 @@ public final class HttpServer implements AutoCloseable {
 
     private HttpServer start() {
         try {
-            listen();
+            listen(config.address());
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -157,7 +158,12 @@ public final class HttpServer implements AutoCloseable {
         return this;
     }
 
-    private void listen() {
+    /**
+     * Accepts connections at a further address. All addresses share the limits.
+     *
+     * @throws ServerStartException the address is taken
+     */
+    public void listen(InetSocketAddress address) {
         var bootstrap =
                 new ServerBootstrap()
                         .group(config.eventLoops())
@@ -178,18 +184,18 @@ public final class HttpServer implements AutoCloseable {
                                         accept(channel);
                                     }
                                 });
-        var bound = bootstrap.bind(config.address()).awaitUninterruptibly();
+        var bound = bootstrap.bind(address).awaitUninterruptibly();
         if (!bound.isSuccess()) {
             throw new ServerStartException(
                     "cannot listen on "
-                            + config.address().getHostString()
+                            + address.getHostString()
                             + ":"
-                            + config.address().getPort()
+                            + address.getPort()
                             + ": "
                             + bound.cause().getMessage(),
                     bound.cause());
         }
-        listener = bound.channel();
+        listeners.add(bound.channel());
     }
 
     /** Two direct arenas with small chunks: an idle server stays small. */
@@ -197,9 +203,9 @@ public final class HttpServer implements AutoCloseable {
         return new PooledByteBufAllocator(true, 0, IO_THREADS, 8192, 7, 64, 32, false);
     }
 
-    /** Where the server listens, with the real port. */
+    /** The first address at which the server listens, with the real port. */
     public InetSocketAddress address() {
-        return (InetSocketAddress) listener.localAddress();
+        return (InetSocketAddress) listeners.getFirst().localAddress();
     }
 
     /**
@@ -282,9 +288,7 @@ public final class HttpServer implements AutoCloseable {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        if (listener != null) {
-            listener.close().awaitUninterruptibly();
-        }
+        listeners.forEach(listener -> listener.close().awaitUninterruptibly());
         parts.exchanges().drain();
         connections.forEach(HttpServer::closeGently);
         try {

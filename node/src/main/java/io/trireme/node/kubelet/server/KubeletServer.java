@@ -1,6 +1,7 @@
 package io.trireme.node.kubelet.server;
 
 import io.trireme.apiserver.http.HttpServerConfig;
+import io.trireme.apiserver.http.ServerStartException;
 import io.trireme.node.NodeContext;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.kubelet.RunningPods;
@@ -10,6 +11,10 @@ import io.trireme.serving.http.HttpListener;
 import io.trireme.serving.http.HttpServer;
 import io.trireme.serving.http.PlainTextFailures;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +23,8 @@ import java.util.Optional;
 
 /** The kubelet's HTTPS server. */
 public final class KubeletServer implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(KubeletServer.class);
+
     static final int CONNECTIONS_MAX = 1024;
 
     /** No endpoint takes a body. */
@@ -81,6 +88,21 @@ public final class KubeletServer implements AutoCloseable {
                 .bodyBytesMax(BODY_BYTES_MAX)
                 .drainMax(Duration.ofSeconds(2))
                 .build();
+    }
+
+    /** Also listens at these addresses. Servers do not need them, so a failure is only logged. */
+    public void listenAlso(List<InetAddress> hosts) {
+        for (InetAddress host : hosts) {
+            try {
+                if (!host.equals(address().getAddress())) {
+                    server.listen(new InetSocketAddress(host, address().getPort()));
+                }
+            } catch (ServerStartException e) {
+                log.atWarn()
+                        .addKeyValue("reason", e.getMessage())
+                        .log("kubelet API is unavailable at one of the node's addresses");
+            }
+        }
     }
 
     /** The address with the real port. */

@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -223,6 +224,52 @@ final class KubeletServerIT {
                 .sslSession()
                 .orElseThrow()
                 .getPeerCertificates()[0];
+    }
+
+    @Test
+    void furtherAddressIsServedAlthoughAnotherIsTaken() throws Exception {
+        int port = server.address().getPort();
+        var taken = InetAddress.ofLiteral("127.0.0.2");
+        var free = InetAddress.ofLiteral("127.0.0.3");
+
+        try (var _ = new ServerSocket(port, 1, taken)) {
+            server.listenAlso(List.of(server.address().getAddress(), taken, free));
+        }
+
+        try (Socket socket = pki.clientTls().getSocketFactory().createSocket(free, port)) {
+            socket.getOutputStream()
+                    .write("GET /pods HTTP/1.1\r\nHost: n1\r\n\r\n".getBytes(UTF_8));
+            assertEquals("HTTP/1.1 401", new String(socket.getInputStream().readNBytes(12), UTF_8));
+        }
+        server.close();
+        assertThrows(IOException.class, () -> new Socket(free, port).close());
+    }
+
+    @Test
+    void localHealthPortServesOnlyTheHealth() throws Exception {
+        InetSocketAddress address;
+        try (var probe = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.4"))) {
+            address = (InetSocketAddress) probe.getLocalSocketAddress();
+        }
+        var reported = new AtomicReference<List<String>>(List.of());
+
+        try (var _ = LocalHealthPort.open(address, eventLoops, reported::get)) {
+            assertEquals("200 ok", getPlain(address, "/healthz"));
+            assertEquals("404 404 page not found\n", getPlain(address, "/pods"));
+            reported.set(List.of("container runtime is down"));
+            assertEquals("500 container runtime is down\n", getPlain(address, "/healthz"));
+        }
+    }
+
+    private static String getPlain(InetSocketAddress address, String path) throws Exception {
+        var uri = URI.create("http://" + address.getHostString() + ":" + address.getPort() + path);
+        try (var http = HttpClient.newHttpClient()) {
+            var response =
+                    http.send(
+                            HttpRequest.newBuilder(uri).build(),
+                            HttpResponse.BodyHandlers.ofString());
+            return response.statusCode() + " " + response.body();
+        }
     }
 
     @Test

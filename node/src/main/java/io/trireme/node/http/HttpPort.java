@@ -1,4 +1,4 @@
-package io.trireme.node.proxy;
+package io.trireme.node.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -36,10 +36,10 @@ import java.util.function.Function;
 /**
  * A plain HTTP port that serves one small response per connection. One thread calls the methods.
  */
-final class HttpPort implements AutoCloseable {
+public final class HttpPort implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HttpPort.class);
     private static final int OPEN_SECONDS_MAX = 10;
-    static final int CONNECTIONS_MAX = 256;
+    public static final int CONNECTIONS_MAX = 256;
 
     private final EventLoopGroup eventLoops;
     private final InetSocketAddress address;
@@ -51,7 +51,7 @@ final class HttpPort implements AutoCloseable {
     /**
      * @param responder takes the request's path; runs on an event loop
      */
-    HttpPort(
+    public HttpPort(
             EventLoopGroup eventLoops,
             InetSocketAddress address,
             Function<String, FullHttpResponse> responder) {
@@ -61,7 +61,7 @@ final class HttpPort implements AutoCloseable {
     }
 
     /** Opens the port unless it is open. One that is in use is tried again at the next call. */
-    void listen() throws InterruptedException {
+    public void listen() throws InterruptedException {
         if (listener.isPresent()) {
             return;
         }
@@ -73,7 +73,7 @@ final class HttpPort implements AutoCloseable {
                 log.atWarn()
                         .addKeyValue("port", address.getPort())
                         .addKeyValue("cause", bound.cause().getMessage())
-                        .log("cannot open a port of the service proxy, will retry");
+                        .log("cannot open a health port");
             }
             reported = true;
         }
@@ -85,15 +85,15 @@ final class HttpPort implements AutoCloseable {
         listener = Optional.empty();
     }
 
-    static FullHttpResponse health(boolean healthy, JsonNode body) {
+    public static FullHttpResponse health(boolean healthy, JsonNode body) {
         return response(healthy ? 200 : 503, "application/json", ObjectCodec.write(body));
     }
 
-    static FullHttpResponse text(int status, String body) {
+    public static FullHttpResponse text(int status, String body) {
         return response(status, "text/plain; charset=utf-8", body.getBytes(UTF_8));
     }
 
-    static FullHttpResponse notFound() {
+    public static FullHttpResponse notFound() {
         return text(404, "404 page not found\n");
     }
 
