@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * One request to the API server.
@@ -18,6 +19,10 @@ import java.util.TreeMap;
 public record ApiCall(
         String method, String pathAndQuery, SortedMap<String, String> headers, byte[] body) {
     private static final byte[] NO_BODY = {};
+
+    /** The requests whose work grows with users' content, and that no flow control admits. */
+    private static final Pattern COSTLY =
+            Pattern.compile("GET /trireme/v1/(history|explain/).*|POST /trireme/v1/addons(/plan)?");
 
     public ApiCall {
         requireNonNull(method, "method");
@@ -40,7 +45,15 @@ public record ApiCall(
         return new ApiCall(method, pathAndQuery, more, body);
     }
 
-    /** Returns whether the call changes nothing and is therefore safe to retry. */
+    /**
+     * Returns whether the call may be the reason why a server does not respond. All servers hold
+     * the same data and run the same code, so it must not be sent to the next.
+     */
+    public boolean costly() {
+        return COSTLY.matcher(method + " " + pathAndQuery).matches();
+    }
+
+    /** Returns whether the call changes nothing. */
     public boolean readOnly() {
         return method.equals("GET") || method.equals("HEAD") || method.equals("OPTIONS");
     }

@@ -165,6 +165,9 @@ public final class HttpTransport implements ApiTransport {
                 if (e instanceof HttpTimeoutException) {
                     failSilentStreams(config.servers().get(index), began, e);
                 }
+                if (call.costly() && !neverSent(e)) {
+                    throw ApiUnreachableException.suspect(call, describe(call, index, e), e);
+                }
                 if (!call.readOnly() && !neverSent(e)) {
                     throw ApiUnreachableException.outcomeUnknown(describe(call, index, e), e);
                 }

@@ -207,6 +207,25 @@ class HttpTransportTest {
     }
 
     @Test
+    void brokenReadOfTheHistoryIsNotRepeated() {
+        var seen = new AtomicInteger();
+        serve(
+                exchange -> {
+                    seen.incrementAndGet();
+                    exchange.sendResponseHeaders(200, 100);
+                    exchange.close();
+                });
+
+        var failed =
+                assertThrows(
+                        ApiUnreachableException.class,
+                        () -> transport.call(ApiCall.get("/trireme/v1/history?kind=tree")));
+
+        assertTrue(failed.getMessage().endsWith("not sent to another server"), failed::toString);
+        assertEquals(1, seen.get());
+    }
+
+    @Test
     void callThatHangsEndsAtItsLimit() {
         serve(_ -> awaitOver());
         try (var hasty = hasty()) {

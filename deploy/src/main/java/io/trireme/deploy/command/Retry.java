@@ -1,12 +1,16 @@
 package io.trireme.deploy.command;
 
+import io.trireme.client.ApiUnreachableException;
 import io.trireme.deploy.admin.ClientErrorException;
 import io.trireme.deploy.wait.Wait;
 
 import java.io.IOException;
 import java.time.Duration;
 
-/** The rule for repeating a request: through an election, but not after a rejection. */
+/**
+ * The rule for repeating a request: through an election, but not after a rejection, nor if it may
+ * have ended a server.
+ */
 final class Retry {
     static final Duration LIMIT = Duration.ofSeconds(15);
     static final Duration PAUSE = Duration.ofMillis(500);
@@ -32,6 +36,9 @@ final class Retry {
     }
 
     static boolean isTemporary(Exception failure) {
+        if (failure.getCause() instanceof ApiUnreachableException lost && lost.isSuspect()) {
+            return false;
+        }
         return failure instanceof IOException && !(failure instanceof ClientErrorException);
     }
 }

@@ -3,6 +3,9 @@ package io.trireme.deploy.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.trireme.client.ApiUnreachableException;
+import io.trireme.deploy.admin.AdminClient;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -24,5 +27,24 @@ final class RetryTest {
                                         },
                                         Duration.ZERO));
         assertEquals("timeout 2", failure.getMessage());
+    }
+
+    @Test
+    void requestThatMayHaveEndedAServerIsNotRepeated() {
+        var attempts = new AtomicInteger();
+        var lost =
+                ApiUnreachableException.suspect(
+                        AdminClient.emptyPost("/trireme/v1/addons/plan"), "connection reset", null);
+
+        assertThrows(
+                IOException.class,
+                () ->
+                        Retry.call(
+                                () -> {
+                                    attempts.incrementAndGet();
+                                    throw new IOException(lost.getMessage(), lost);
+                                }));
+
+        assertEquals(1, attempts.get());
     }
 }

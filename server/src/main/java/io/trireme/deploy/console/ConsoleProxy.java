@@ -171,6 +171,9 @@ public final class ConsoleProxy implements AutoCloseable {
             } catch (ApiUnreachableException e) {
                 upstreams.failed(upstream);
                 failure = e.getMessage();
+                if (e.isSuspect()) {
+                    break;
+                }
             } catch (ConfigException e) {
                 failure = e.getMessage();
                 break;

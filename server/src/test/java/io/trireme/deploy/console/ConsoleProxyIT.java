@@ -138,6 +138,17 @@ final class ConsoleProxyIT {
     }
 
     @Test
+    void aReadOfTheHistoryThatEndedAServerDoesNotReachTheNext() throws Exception {
+        open(false);
+        first.fatalPath = "/trireme/v1/history";
+        second.fatalPath = first.fatalPath;
+
+        assertStatus(502, send("GET /trireme/v1/history", HOST));
+
+        assertServedBy("second");
+    }
+
+    @Test
     void aWatchEndsWhenItsServerGoesSilent() throws Exception {
         open(false);
 

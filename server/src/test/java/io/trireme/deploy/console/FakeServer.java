@@ -28,6 +28,9 @@ final class FakeServer implements AutoCloseable {
     volatile boolean silent;
     volatile int status = 200;
 
+    /** The server stops, without a response, when it is asked for this path. */
+    volatile String fatalPath = "";
+
     private final String name;
     private final HttpsServer server;
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -48,6 +51,10 @@ final class FakeServer implements AutoCloseable {
 
     private void handle(HttpExchange exchange) throws IOException {
         requests.add(exchange);
+        if (exchange.getRequestURI().getPath().equals(fatalPath)) {
+            close();
+            return;
+        }
         try (exchange) {
             if (silent) {
                 closed.await();
