@@ -105,11 +105,12 @@ tuning() {
     # Its disk faults keep the servers' files in the heap.
     chaos) common+=(-Xms16m "-Xmx${TRIREME_HEAP_MAX:-4g}" -XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
     # These generate RSA keys, or hash and encrypt a large file, which is slow without C2. Nothing else in them repays it.
-    up | init | pki | store | backup | recover | upgrade) common+=(-Xms8m -Xmx128m -XX:+UseSerialGC -XX:MaxInlineLevel=2
+    up | init | pki | store | backup | recover | upgrade) common+=(-Xms8m -Xmx2g -XX:+UseSerialGC -XX:MaxInlineLevel=2
       -XX:Tier4InvocationThreshold=500000 -XX:Tier4CompileThreshold=1500000 -XX:Tier4BackEdgeThreshold=4000000
       -XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,java.math.BigInteger::*ontgomery*,0.001'
       '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.'{GCTR,GHASH,GaloisCounterMode,CounterMode}'::*,0.001') ;;
-    *) common+=(-Xms8m -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
+    # The largest add-on or history takes hundreds of MiB as trees. A heap costs nothing until it is used.
+    *) common+=(-Xms8m -Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
   esac
   # Whatever is wanted besides; the last of two that contradict each other counts.
   local more wanted=${TRIREME_JAVA_OPTIONS:-}
