@@ -94,7 +94,7 @@ final class UndeleteIT {
         assertTrue(get(core).isMissingNode());
         trireme(0, "undelete", "namespace/shop", "--yes");
 
-        assertTrue(plan.contains("1 replicasets.apps: controllers create them again"), plan);
+        assertTrue(plan.contains("1 pods: controllers create them again"), plan);
         assertTrue(get(core + "/configmaps/earlier").isMissingNode());
         assertEquals(uid(web), text(core + "/configmaps/owned", "/metadata/ownerReferences/0/uid"));
         assertEquals(service.path("spec"), get(core + "/services/web").path("spec"));
@@ -105,10 +105,115 @@ final class UndeleteIT {
         eventually(() -> get(core + "/secrets/token").path("data").has("token"));
         assertNotEquals(token, get(core + "/secrets/token").at("/data/token"));
         assertTrue(trireme(0, "undelete", "ns", "shop").contains("Nothing to do."));
+        // The namespace counts as the one that the object left.
+        trireme(0, "undelete", "cm", "earlier", "-n", "shop", "--yes");
         // The former field manager meets no conflict.
         apply(web, deployment.formatted(2, CONTAINERS));
         eventually(() -> get(core + "/pods?labelSelector=a").path("items").size() == 2);
         assertEquals(2, get(core + "/pods").path("items").size());
+    }
+
+    @Test
+    void rolloutsAndCustomStatusComeBackAsTheyWere() throws Exception {
+        String core = namespace("ran");
+        String apps = "/apis/apps/v1/namespaces/ran";
+        String workload =
+                "{metadata: {name: %1$s}, spec: {%2$s, selector: {matchLabels: {app: %1$s}}, template: {metadata: {labels: {app: %1$s}}, spec: {containers: [{name: c, image: '%1$s:1'}]}}}}";
+        String update = "{spec: {%s template: {spec: {containers: [{name: c, image: '%s:2'}]}}}}";
+        post(apps + "/deployments", workload.formatted("web", "replicas: 2"));
+        post(
+                apps + "/statefulsets",
+                workload.formatted(
+                        "db",
+                        "replicas: 3, podManagementPolicy: Parallel, updateStrategy: {rollingUpdate: {partition: 2}}"));
+        eventually(() -> images(core).size() == 5);
+        eventually(() -> get(apps + "/statefulsets/db").path("status").has("currentRevision"));
+        patch(apps + "/deployments/web", update.formatted("paused: true,", "web"));
+        patch(apps + "/statefulsets/db", update.formatted("", "db"));
+        var ran = List.of("db:1", "db:1", "db:2", "web:1", "web:1");
+        eventually(() -> images(core).equals(ran));
+        eventually(
+                () -> get(apps + "/statefulsets/db").at("/status/updatedReplicas").asInt(0) == 1);
+        JsonNode spec = get(apps + "/statefulsets/db").path("spec");
+        post(
+                CRDS,
+                """
+                metadata: {name: payouts.bank.test}
+                spec:
+                  group: bank.test
+                  scope: Namespaced
+                  names: {plural: payouts, kind: Payout}
+                  versions: [{name: v1, served: true, storage: true, subresources: {status: {}}, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]
+                """);
+        String payouts = "/apis/bank.test/v1/namespaces/ran/payouts";
+        eventually(() -> !get(payouts).isMissingNode());
+        post(payouts, "{apiVersion: bank.test/v1, kind: Payout, metadata: {name: march}}");
+        patch(payouts + "/march/status", "{status: {phase: Done, observedGeneration: 7}}");
+        delete(core);
+
+        String printed = trireme(0, "undelete", "ns", "ran", "--yes");
+
+        eventually(() -> images(core).size() == 5);
+        assertEquals(ran, images(core), printed);
+        assertEquals(spec, get(apps + "/statefulsets/db").path("spec"));
+        assertEquals("Done", text(payouts + "/march", "/status/phase"));
+        assertEquals("0", text(payouts + "/march", "/status/observedGeneration"));
+        assertFalse(printed.contains("  note "), printed);
+    }
+
+    private static List<String> images(String namespace) throws InterruptedException {
+        return get(namespace + "/pods")
+                .path("items")
+                .valueStream()
+                .map(pod -> pod.at("/spec/containers/0/image").asString())
+                .toList();
+    }
+
+    @Test
+    void deploymentThatExistsAgainGetsNoEarlierReplicaSet() throws Exception {
+        String core = namespace("anew");
+        String deployments = "/apis/apps/v1/namespaces/anew/deployments";
+        String web =
+                "{metadata: {name: web}, spec: {selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: %s}]}}}}";
+        post(deployments, web.formatted("old"));
+        eventually(() -> images(core).equals(List.of("old")));
+        delete(deployments + "/web");
+        post(deployments, web.formatted("new"));
+        eventually(() -> images(core).equals(List.of("new")));
+
+        String printed = trireme(0, "undelete", "deploy", "web", "-n", "anew", "--yes");
+
+        assertTrue(printed.contains("its workload exists again"), printed);
+        assertTrue(printed.contains("Nothing to do."), printed);
+    }
+
+    @Test
+    void nextTenantOfANameNeitherReadsNorGetsTheEarlierSecrets() throws Exception {
+        String core = namespace("reused");
+        post(core + "/secrets", "{metadata: {name: earlier}, data: {k: dg==}}");
+        delete(core);
+        namespace("reused");
+        post(core + "/secrets", "{metadata: {name: own}}");
+        for (String role : List.of("admin", "trireme:history")) {
+            post(
+                    RBAC + "/namespaces/reused/rolebindings",
+                    "{metadata: {name: '%1$s'}, roleRef: {kind: ClusterRole, name: '%1$s'}, subjects: [{kind: User, name: next}]}"
+                            .formatted(role));
+        }
+        grant("next", "{nonResourceURLs: ['/trireme/v1/history*'], verbs: [get]}");
+        var tenant = new ApiClient(transport).impersonating("next");
+        String target = "/trireme/v1/history%s?kind=secret&namespace=reused&name=%s";
+        eventually(() -> tenant.call(ApiCall.get(target.formatted("", "own"))).success());
+
+        for (String route : List.of("/with-secrets", "/undelete-plan")) {
+            assertEquals(
+                    404, tenant.call(ApiCall.get(target.formatted(route, "earlier"))).status());
+        }
+        assertTrue(trireme(1, "undelete", "ns", "reused", "--yes").contains("was created again"));
+        trireme(1, "undelete", "secret", "earlier", "-n", "reused", "--yes");
+        assertTrue(get(core + "/secrets/earlier").isMissingNode());
+        trireme(0, "undelete", "ns", "reused", "--yes", "--allow-recreated-namespace");
+        assertEquals("dg==", text(core + "/secrets/earlier", "/data/k"));
     }
 
     /** Fails a Job before it has a pod. */

@@ -48,8 +48,9 @@ record Deletion(Revision began, Instant time) {
         }
     }
 
-    /** Returns the last two deletions that began at or before a revision, newest first. */
-    static List<Deletion> lastTwo(ChangeHistory history, ObjectId object, Revision atMost)
+    /** Returns the last two deletions that began within these revisions, newest first. */
+    static List<Deletion> lastTwo(
+            ChangeHistory history, ObjectId object, Revision atLeast, Revision atMost)
             throws IOException {
         var search = new Search();
         history.changes(
@@ -59,7 +60,9 @@ record Deletion(Revision began, Instant time) {
                     if (change.revision().isAfter(atMost)) {
                         return false;
                     }
-                    search.add(change);
+                    if (!atLeast.isAfter(change.revision())) {
+                        search.add(change);
+                    }
                     return true;
                 });
         return List.copyOf(search.found);

@@ -5,8 +5,10 @@ import io.trireme.api.status.ApiStatus;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
+import io.trireme.client.ApiStream;
 import io.trireme.client.ApiTransport;
 import io.trireme.client.ApiUnreachableException;
+import io.trireme.client.json.StatusReader;
 import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.admin.Endpoint;
 import io.trireme.deploy.admin.RemoteCluster;
@@ -30,14 +32,21 @@ public final class HistoryClient implements AutoCloseable {
     /** The field manager of an object until its undelete is finished. */
     static final String MANAGER = "trireme-undelete";
 
+    /** The reason of a failure after which a request must not go to another server. */
+    static final String NO_RESPONSE = "NoResponse";
+
     /** A server ends a request after a minute. */
     private static final Duration CALL_LIMIT = Duration.ofSeconds(70);
 
     private final ApiTransport transport;
     private final Optional<AdminClient> cluster;
 
-    /** The server whose archive is read. It stays the same for the pages of a plan. */
-    private ApiTransport archive;
+    private final List<SpooledSteps> spools = new ArrayList<>();
+
+    /** A request that each server answers from its own archive. */
+    interface Request<T> {
+        T sendTo(ApiTransport server) throws IOException, InterruptedException;
+    }
 
     /** A client that reads only the archive of the server that it reaches. */
     public HistoryClient(ApiTransport transport) {
@@ -47,7 +56,6 @@ public final class HistoryClient implements AutoCloseable {
     private HistoryClient(ApiTransport transport, Optional<AdminClient> cluster) {
         this.transport = transport;
         this.cluster = cluster;
-        this.archive = transport;
     }
 
     /**
@@ -73,7 +81,7 @@ public final class HistoryClient implements AutoCloseable {
     }
 
     /**
-     * Returns the plan with the steps of all pages.
+     * Returns a plan, whose steps can be read until this client is closed.
      *
      * @param revision selects the last deletion that began at or before it; 0 for the last of all
      */
@@ -85,64 +93,75 @@ public final class HistoryClient implements AutoCloseable {
                         + new HistoryQuery(kind, namespace, name, Instant.EPOCH, false, false, 1)
                                 .encoded()
                         + "&revision=";
-        var unread = new ArrayList<String>();
-        UndeletePlan first = latestPlan(target + revision, unread);
-        var steps = new ArrayList<>(first.steps());
-        while (steps.size() < first.total()) {
-            UndeletePlan page =
-                    read(target + first.revision() + "&from=" + steps.size(), UndeletePlan.class);
-            if (page.total() != first.total()
-                    || page.revision() != first.revision()
-                    || page.steps().isEmpty()) {
-                throw new IOException("the plan changed while it was read; run the command again");
-            }
-            steps.addAll(page.steps());
-        }
-        var notes = new ArrayList<>(first.notes());
-        if (first.gapFollows()) {
-            unread.stream().map(HistoryText::printable).forEach(notes::add);
-        }
-        return new UndeletePlan(
-                first.target(),
-                first.revision(),
-                first.time(),
-                notes,
-                steps,
-                first.total(),
-                first.left(),
-                first.complete());
-    }
-
-    /** Returns a plan's first page, from another archive if this one may lack a later deletion. */
-    private UndeletePlan latestPlan(String target, List<String> reasons)
-            throws IOException, InterruptedException {
-        UndeletePlan latest = read(target, UndeletePlan.class);
+        Request<UndeletePlan> request = server -> readPlan(server, target + revision);
+        UndeletePlan latest = read(request);
         if (!latest.gapFollows()) {
             return latest;
         }
-        for (Archive other : archives(reasons)) {
-            Optional<UndeletePlan> plan = other.read(target, UndeletePlan.class, reasons);
+        // Another archive may have a later deletion.
+        var unread = new ArrayList<String>();
+        for (Archive other : archives(unread)) {
+            Optional<UndeletePlan> plan = other.read(request, unread);
             if (plan.isPresent() && plan.get().revision() >= latest.revision()) {
                 latest = plan.get();
-                archive = other.server();
                 if (!latest.gapFollows()) {
-                    break;
+                    return latest;
                 }
             }
         }
-        return latest;
+        var notes = new ArrayList<>(latest.notes());
+        unread.stream().map(HistoryText::printable).forEach(notes::add);
+        return latest.with(notes, latest.steps());
+    }
+
+    private UndeletePlan readPlan(ApiTransport server, String target)
+            throws IOException, InterruptedException {
+        try (ApiStream lines = server.stream(ApiCall.get(target))) {
+            byte[] first = lines.nextLine().orElse(new byte[0]);
+            if (lines.status() != 200) {
+                throw new ApiClientException(
+                        StatusReader.read(lines.status(), lines.headers(), first));
+            }
+            var head = (ObjectNode) Json.parseWrapped(first);
+            // Release 0.4.0 sends no UIDs, and the first 8 MiB of steps in this line.
+            head.withObject("/namespaceUids");
+            JsonNode included = head.replace("steps", head.arrayNode());
+            UndeletePlan plan = JsonMapper.shared().treeToValue(head, UndeletePlan.class);
+            var steps = SpooledSteps.open(plan.total());
+            spools.add(steps);
+            for (int i = 0; i < included.size(); i++) {
+                steps.put(i, included.get(i));
+            }
+            while (steps.arrived() < plan.total()) {
+                Optional<byte[]> line = lines.nextLine();
+                if (line.isEmpty()) {
+                    throw new IOException(
+                            "the server sent %d of the plan's %d objects; finish any upgrade, and run the command again"
+                                    .formatted(steps.arrived(), plan.total()));
+                }
+                var step = (ObjectNode) Json.parseWrapped(line.get());
+                steps.put(step.remove("index").asInt(), step);
+            }
+            return plan.with(plan.notes(), steps);
+        } catch (ApiUnreachableException e) {
+            throw failure(e);
+        }
     }
 
     private <T> T read(String target, Class<T> type) throws IOException, InterruptedException {
+        return read(
+                server -> JsonMapper.shared().treeToValue(send(server, ApiCall.get(target)), type));
+    }
+
+    private <T> T read(Request<T> request) throws IOException, InterruptedException {
         try {
-            return get(archive, target, type);
+            return request.sendTo(transport);
         } catch (ApiClientException e) {
             var reasons = new ArrayList<>(List.of(e.getMessage()));
             if (e.isNotFound() || e.isUnavailable()) {
                 for (Archive other : archives(reasons)) {
-                    Optional<T> found = other.read(target, type, reasons);
+                    Optional<T> found = other.read(request, reasons);
                     if (found.isPresent()) {
-                        archive = other.server();
                         return found.get();
                     }
                 }
@@ -165,15 +184,28 @@ public final class HistoryClient implements AutoCloseable {
         }
     }
 
-    private record Archive(String name, ApiTransport server) {
+    /** One server's archive. */
+    record Archive(String name, ApiTransport server) {
         /**
          * @param reasons receives why nothing is returned, unless it has that reason already
+         * @throws IOException if the server was up and did not respond to the request, which may
+         *     end the next server too
          */
-        <T> Optional<T> read(String target, Class<T> type, List<String> reasons)
-                throws InterruptedException {
+        <T> Optional<T> read(Request<T> request, List<String> reasons)
+                throws IOException, InterruptedException {
+            boolean wasUp = false;
             try {
-                return Optional.of(get(server, target, type));
+                var _ = send(server, ApiCall.get("/trireme/v1/status"));
+                wasUp = true;
+                return Optional.of(request.sendTo(server));
             } catch (ApiClientException e) {
+                if (wasUp && (e.code() == 502 || e.code() == 504)) {
+                    throw new IOException(
+                            HistoryText.printable(
+                                    "%s did not respond, so no further server was asked: %s"
+                                            .formatted(name, e.getMessage())),
+                            e);
+                }
                 // After a semicolon, each server says when its own archive begins.
                 String cause = e.getMessage().split(";", 2)[0];
                 if (!e.isNotFound()) {
@@ -184,11 +216,6 @@ public final class HistoryClient implements AutoCloseable {
                 return Optional.empty();
             }
         }
-    }
-
-    private static <T> T get(ApiTransport server, String target, Class<T> type)
-            throws InterruptedException {
-        return JsonMapper.shared().treeToValue(send(server, ApiCall.get(target)), type);
     }
 
     Optional<JsonNode> find(String path) throws InterruptedException {
@@ -231,12 +258,20 @@ public final class HistoryClient implements AutoCloseable {
         try {
             return Json.parseWrapped(new ApiClient(server).send(call));
         } catch (ApiUnreachableException e) {
-            throw new ApiClientException(ApiStatus.bare(504, "Timeout", e.getMessage()));
+            throw failure(e);
         }
     }
 
+    private static ApiClientException failure(ApiUnreachableException e) {
+        return new ApiClientException(
+                ApiStatus.bare(504, e.outcomeUnknown() ? NO_RESPONSE : "Timeout", e.getMessage()));
+    }
+
     @Override
-    public void close() {
+    public void close() throws IOException {
         transport.close();
+        for (SpooledSteps spool : spools) {
+            spool.close();
+        }
     }
 }

@@ -99,9 +99,12 @@ record HistoryReader(ChangeHistory history, Permissions permissions) {
 
     ObjectHistory versions(ObjectId object, HistoryQuery query, boolean showSecrets)
             throws IOException {
-        permissions.require(object);
+        Revision visible = permissions.require(object);
         var window = new Window(query);
-        history.changes(object.key(), query.since(), window::add);
+        history.changes(
+                object.key(),
+                query.since(),
+                change -> visible.isAfter(change.revision()) || window.add(change));
         if (window.first.isPresent()) {
             window.addOldest(new Step(predecessor(object, window.first.get()), window.first.get()));
         }
@@ -192,7 +195,7 @@ record HistoryReader(ChangeHistory history, Permissions permissions) {
         private boolean filtered;
 
         private void add(ObjectId object, ChangeHistory.Change change, int limit) {
-            if (!permissions.mayList(object)) {
+            if (!permissions.mayList(object, change.revision())) {
                 filtered = true;
                 return;
             }

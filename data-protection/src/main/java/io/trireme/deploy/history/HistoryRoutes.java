@@ -17,6 +17,7 @@ import io.trireme.store.Revision;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -75,14 +76,8 @@ public final class HistoryRoutes {
                             "too many reads of the history are running; try again later"));
         }
         try {
-            return new ApiReply.Full(
-                    200,
-                    HttpHeaders.of("Content-Type", "application/json")
-                            .and("Cache-Control", "no-store"),
-                    JsonMapper.shared()
-                            .writeValueAsBytes(
-                                    read(request, query, new Permissions(authorizer, user))));
-        } catch (IOException e) {
+            return read(request, query, new Permissions(authorizer, user, history));
+        } catch (IOException | UncheckedIOException e) {
             throw new ApiStatusException(
                     ApiStatus.unavailable("cannot read the archive: " + e.getMessage()));
         } finally {
@@ -90,7 +85,7 @@ public final class HistoryRoutes {
         }
     }
 
-    private Object read(ApiRequest request, HistoryQuery query, Permissions permissions)
+    private ApiReply read(ApiRequest request, HistoryQuery query, Permissions permissions)
             throws IOException {
         var kinds = new Kinds(catalog.definitions(), history);
         Optional<Kinds.Kind> kind =
@@ -104,7 +99,7 @@ public final class HistoryRoutes {
                 throw new ApiStatusException(
                         ApiStatus.badRequest("a plan needs a kind and a name"));
             }
-            return reader.list(kind, query);
+            return json(reader.list(kind, query));
         }
         ObjectId object =
                 kind.orElseThrow()
@@ -112,13 +107,32 @@ public final class HistoryRoutes {
                                 query.namespace().isEmpty() ? "default" : query.namespace(),
                                 query.name());
         if (!plan) {
-            return reader.versions(object, query, request.path().equals(WITH_SECRETS));
+            return json(reader.versions(object, query, request.path().equals(WITH_SECRETS)));
         }
         long revision = HistoryQuery.number(request.query(), "revision", 0);
-        return new UndeletePlanner(history, kinds, permissions, objects)
-                .plan(
-                        object,
-                        revision == 0 ? Revision.MAX : new Revision(revision),
-                        HistoryQuery.number(request.query(), "from", 0));
+        var planner = new UndeletePlanner(history, kinds, permissions, objects);
+        var outline = planner.plan(object, revision == 0 ? Revision.MAX : new Revision(revision));
+        return new ApiReply.Streaming(
+                200,
+                headers("application/jsonl"),
+                client -> {
+                    reads.acquire();
+                    try {
+                        planner.write(outline, client);
+                    } catch (UncheckedIOException e) {
+                        throw e.getCause();
+                    } finally {
+                        reads.release();
+                    }
+                });
+    }
+
+    private static ApiReply json(Object body) {
+        return new ApiReply.Full(
+                200, headers("application/json"), JsonMapper.shared().writeValueAsBytes(body));
+    }
+
+    private static HttpHeaders headers(String type) {
+        return HttpHeaders.of("Content-Type", type).and("Cache-Control", "no-store");
     }
 }

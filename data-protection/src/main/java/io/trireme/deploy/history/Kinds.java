@@ -84,6 +84,12 @@ final class Kinds {
         return BUILT_IN.contains(resource);
     }
 
+    /** Takes a name such as {@code jobs.batch}. */
+    static boolean isBuiltIn(String qualifiedResource) {
+        String[] parts = qualifiedResource.split("\\.", 2);
+        return isBuiltIn(new GroupResource(parts.length == 1 ? "" : parts[1], parts[0]));
+    }
+
     /**
      * @throws ApiStatusException 404 if no kind has this name
      */

@@ -25,6 +25,11 @@ final class Manifests {
     private static final Set<String> JOB_ENDS =
             Set.of("Complete", "Failed", "SuccessCriteriaMet", "FailureTarget");
 
+    /** The UIDs of the namespaces that an undeleted one continues, newest first. */
+    private static final String FORMER_UIDS = "trireme.io/former-uids";
+
+    private static final int FORMER_UIDS_MAX = 10;
+
     private Manifests() {}
 
     /** Returns the object without what belonged to its former self, and without its owners. */
@@ -43,6 +48,11 @@ final class Manifests {
                                 "ownerReferences"));
         // The status stays: the server ignores it, unless it is an ordinary field of a custom kind.
         switch (step.resource()) {
+            case "namespaces" ->
+                    object.withObject("/metadata/annotations")
+                            .put(FORMER_UIDS, String.join(",", uids(step.object())));
+            case "statefulsets.apps" ->
+                    Rollouts.findHeldRevision(step).ifPresent(_ -> Rollouts.hold(object));
             case "persistentvolumes" -> volume(object);
             case "persistentvolumeclaims" ->
                     remove(
@@ -58,6 +68,16 @@ final class Manifests {
             default -> {}
         }
         return object;
+    }
+
+    /** Returns the UID of a namespace, and those of the deleted ones that it continues. */
+    static List<String> uids(JsonNode namespace) {
+        String former = namespace.at("/metadata/annotations").path(FORMER_UIDS).asString("");
+        return Stream.concat(
+                        Stream.of(namespace.at("/metadata/uid").asString("")),
+                        Stream.of(former.split(",", -1)).filter(uid -> !uid.isEmpty()))
+                .limit(FORMER_UIDS_MAX)
+                .toList();
     }
 
     /** Without a UID, the claim reference reserves the volume for the claim of that name. */
@@ -140,6 +160,25 @@ final class Manifests {
                 "/status",
                 List.of("active", "ready", "terminating", "uncountedTerminatedPods"));
         return patch;
+    }
+
+    /**
+     * The status of a custom object. Generations begin again, so an observed one would make its
+     * controller take the new object for reconciled.
+     */
+    static ObjectNode customStatus(JsonNode object) {
+        JsonNode status = object.path("status").deepCopy();
+        Stream.concat(Stream.of(status), status.path("conditions").valueStream())
+                .filter(part -> part.path("observedGeneration").isNumber())
+                .forEach(part -> ((ObjectNode) part).put("observedGeneration", 0));
+        return JsonNodeFactory.instance.objectNode().set("status", status);
+    }
+
+    /** Whether anybody has written the status subresource of an object. */
+    static boolean hasStatusWriter(JsonNode live) {
+        return live.at("/metadata/managedFields")
+                .valueStream()
+                .anyMatch(entry -> entry.path("subresource").asString("").equals("status"));
     }
 
     /**
@@ -242,6 +281,7 @@ final class Manifests {
                             : "it had not finished, and starts again";
             case "secrets" -> isAccountToken(step.object()) ? "with a new token" : "";
             case "pods" -> "it starts again";
+            case "statefulsets.apps", "daemonsets.apps" -> Rollouts.note(step);
             case "persistentvolumes" -> {
                 String claim = VolumeData.claimOf(step.object());
                 yield claim.isEmpty()

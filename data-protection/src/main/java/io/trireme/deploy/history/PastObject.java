@@ -14,6 +14,7 @@ import java.util.Set;
  * @param volume of a claim; otherwise empty
  * @param claim the namespace and name of a volume's claim; otherwise empty
  * @param selects whether it is a Service with a selector
+ * @param workload the UID of the workload of which it is a revision
  * @param reasonLeft why it does not come back with a namespace or an owner, by its own content
  */
 record PastObject(
@@ -23,8 +24,8 @@ record PastObject(
         String volume,
         String claim,
         boolean selects,
-        Optional<String> reasonLeft,
-        int sizeBytes) {
+        Optional<String> workload,
+        Optional<String> reasonLeft) {
     static final String TERMINATING = "they were already being deleted";
     static final String UNDECRYPTABLE = "no key decrypts them";
     static final String BY_CONTROLLERS = "controllers create them again";
@@ -38,7 +39,7 @@ record PastObject(
         }
     }
 
-    static PastObject of(ObjectId id, JsonNode object, int sizeBytes) {
+    static PastObject of(ObjectId id, JsonNode object) {
         return new PastObject(
                 id,
                 object.at("/metadata/uid").asString(""),
@@ -54,8 +55,8 @@ record PastObject(
                 id.is("persistentvolumeclaims") ? object.at("/spec/volumeName").asString("") : "",
                 id.is("persistentvolumes") ? VolumeData.claimOf(object) : "",
                 id.is("services") && !object.at("/spec/selector").isEmpty(),
-                findReasonLeft(id, object),
-                sizeBytes);
+                Rollouts.findWorkload(id.resource().toString(), object),
+                findReasonLeft(id, object));
     }
 
     private static Optional<String> findReasonLeft(ObjectId id, JsonNode object) {
@@ -65,6 +66,12 @@ record PastObject(
         }
         if (metadata.has("deletionTimestamp")) {
             return Optional.of(TERMINATING);
+        }
+        if (id.is("jobs.batch")
+                && metadata.path("ownerReferences")
+                        .valueStream()
+                        .anyMatch(owner -> owner.path("kind").asString("").equals("CronJob"))) {
+            return Optional.of("their CronJob starts only its future runs");
         }
         boolean controlled =
                 metadata.path("ownerReferences")

@@ -1,10 +1,18 @@
 package io.trireme.deploy.history;
 
+import io.trireme.api.GroupResource;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.rbac.Attributes;
+import io.trireme.apiserver.registry.cache.StorageKeys;
+import io.trireme.deploy.archive.ChangeHistory;
+import io.trireme.store.Bytes;
+import io.trireme.store.KeyRange;
+import io.trireme.store.Revision;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,26 +20,35 @@ import java.util.function.Predicate;
 
 /**
  * One caller's rights to the past. Each needs the verb {@code history} on the resource, beside the
- * verb that reads the present.
+ * verb that reads the present. A right in a namespace does not reach an earlier one of that name.
  */
 final class Permissions {
     private static final String VERB = "history";
+    private static final KeyRange NAMESPACES =
+            KeyRange.prefix(Bytes.utf8(StorageKeys.prefix(new GroupResource("", "namespaces"))));
 
     private final Predicate<Attributes> authorizer;
     private final User user;
+    private final ChangeHistory history;
 
-    /** Decisions on collections, whose names are empty. */
-    private final Map<ObjectId, Boolean> collections = new HashMap<>();
+    /** The first revision that the caller may see of a collection, whose name is empty. */
+    private final Map<ObjectId, Revision> collections = new HashMap<>();
 
-    Permissions(Predicate<Attributes> authorizer, User user) {
+    /** The revision that created each present namespace. Read when first needed. */
+    private final Map<String, Revision> namespaces = new HashMap<>();
+
+    Permissions(Predicate<Attributes> authorizer, User user, ChangeHistory history) {
         this.authorizer = authorizer;
         this.user = user;
+        this.history = history;
     }
 
     /**
+     * Returns the first revision of an object that the caller may see.
+     *
      * @throws ApiStatusException 403 naming the verb that the caller lacks
      */
-    void require(ObjectId object) {
+    Revision require(ObjectId object) {
         for (String verb : List.of("get", VERB)) {
             if (!allows(verb, object)) {
                 String why =
@@ -48,13 +65,47 @@ final class Permissions {
                         ApiStatus.forbidden(object.resource(), object.name(), why, List.of()));
             }
         }
+        return firstVisible("get", object);
     }
 
-    /** Whether the caller may see the past of all objects of this one's kind and namespace. */
-    boolean mayList(ObjectId object) {
-        return collections.computeIfAbsent(
-                new ObjectId(object.resource(), object.namespace(), ""),
-                collection -> allows("list", collection) && allows(VERB, collection));
+    /** Whether the caller may see all objects of this one's kind and namespace at a revision. */
+    boolean mayList(ObjectId object, Revision revision) {
+        Revision first =
+                collections.computeIfAbsent(
+                        new ObjectId(object.resource(), object.namespace(), ""),
+                        collection ->
+                                allows("list", collection) && allows(VERB, collection)
+                                        ? firstVisible("list", collection)
+                                        : Revision.MAX);
+        return !first.isAfter(revision);
+    }
+
+    private Revision firstVisible(String verb, ObjectId allowed) {
+        var anywhere = new ObjectId(allowed.resource(), "", allowed.name());
+        if (allows(verb, anywhere) && allows(VERB, anywhere)) {
+            return Revision.INITIAL;
+        }
+        if (namespaces.isEmpty()) {
+            readNamespaces();
+        }
+        return namespaces.getOrDefault(allowed.namespace(), Revision.MAX);
+    }
+
+    private void readNamespaces() {
+        try {
+            List<ChangeHistory.Span> spans = history.spans();
+            var _ = Coverage.of(spans); // It rejects an empty archive.
+            history.state(
+                    NAMESPACES,
+                    spans.getLast().last(),
+                    entry -> {
+                        ObjectId.find(entry.key())
+                                .ifPresent(id -> namespaces.put(id.name(), entry.created()));
+                        return true;
+                    });
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private boolean allows(String verb, ObjectId object) {

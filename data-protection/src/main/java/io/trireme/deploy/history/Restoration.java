@@ -1,6 +1,7 @@
 package io.trireme.deploy.history;
 
 import io.trireme.api.GroupResource;
+import io.trireme.api.status.ApiStatus;
 import io.trireme.client.ApiClientException;
 
 import tools.jackson.databind.JsonNode;
@@ -10,6 +11,7 @@ import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -45,7 +47,9 @@ record Restoration(HistoryClient api, UndeletePlan.Step step, Consumer<String> r
         /** A volume that has been given to another claim. */
         TAKEN("taken"),
         /** A finished Job that its controller would delete at once. */
-        EXPIRED("expired");
+        EXPIRED("expired"),
+        /** A revision of a workload that exists again, and so has revisions of its own. */
+        SUPERSEDED("skip");
 
         private final String word;
 
@@ -62,7 +66,7 @@ record Restoration(HistoryClient api, UndeletePlan.Step step, Consumer<String> r
         }
 
         boolean writes() {
-            return this != EXISTS && this != EXPIRED && !leavesData();
+            return this != EXISTS && this != EXPIRED && this != SUPERSEDED && !leavesData();
         }
     }
 
@@ -84,6 +88,9 @@ record Restoration(HistoryClient api, UndeletePlan.Step step, Consumer<String> r
                 return need.get();
             }
         }
+        if (live.isMissingNode() && isSuperseded()) {
+            return Need.SUPERSEDED;
+        }
         if (live.isMissingNode()) {
             return step.is("jobs.batch") && Manifests.isExpiredJob(step.object(), Instant.now())
                     ? Need.EXPIRED
@@ -96,6 +103,23 @@ record Restoration(HistoryClient api, UndeletePlan.Step step, Consumer<String> r
             return Need.FILL;
         }
         return Manifests.isUnfinished(live) ? Need.FINISH : Need.EXISTS;
+    }
+
+    /** A ReplicaSet would start earlier pods beside those that its Deployment has now. */
+    private boolean isSuperseded() throws InterruptedException {
+        Optional<String> workload =
+                Rollouts.findWorkload(step.resource(), step.object())
+                        .filter(step.ownerPaths()::containsKey);
+        return workload.isPresent()
+                && api.find(step.ownerPaths().get(workload.get()))
+                        .filter(
+                                live ->
+                                        !live.at("/metadata/uid")
+                                                .asString("")
+                                                .equals(workload.get()))
+                        .filter(live -> !live.path("metadata").has("deletionTimestamp"))
+                        .filter(live -> !Manifests.isUnfinished(live))
+                        .isPresent();
     }
 
     private Optional<Need> volumeNeed(JsonNode live) throws InterruptedException {
@@ -156,7 +180,7 @@ record Restoration(HistoryClient api, UndeletePlan.Step step, Consumer<String> r
             }
             case FILL ->
                     api.patch(step.path(), state.live(), Manifests.accountSettings(step.object()));
-            case FINISH, WAIT, EXISTS, LOST, REPLACED, TAKEN, EXPIRED -> state.live();
+            case FINISH, WAIT, EXISTS, LOST, REPLACED, TAKEN, EXPIRED, SUPERSEDED -> state.live();
         };
     }
 
@@ -171,7 +195,12 @@ record Restoration(HistoryClient api, UndeletePlan.Step step, Consumer<String> r
         }
         while (true) {
             try {
-                return api.create(step.path(), object);
+                JsonNode created = api.create(step.path(), object);
+                List<String> changed = Differences.of(step.object(), object, created);
+                if (!changed.isEmpty()) {
+                    report.accept("admission or a default changed " + String.join(", ", changed));
+                }
+                return created;
             } catch (ApiClientException e) {
                 // Each round removes a field, so the loop ends.
                 Optional<String> taken =
@@ -235,6 +264,14 @@ record Restoration(HistoryClient api, UndeletePlan.Step step, Consumer<String> r
             patch.withObject("/spec")
                     .put("suspend", step.object().at("/spec/suspend").asBoolean(false));
         }
+        Optional<String> held = Rollouts.findHeldRevision(step);
+        if (held.isPresent()) {
+            live = keepRevision(live, held.get());
+            patch.set("spec", Rollouts.release(step.object()));
+        }
+        if (!Kinds.isBuiltIn(step.resource())) {
+            live = keepStatus(live);
+        }
         if (step.is("services")) {
             live = keepLoadBalancerAddress(live);
         }
@@ -256,6 +293,51 @@ record Restoration(HistoryClient api, UndeletePlan.Step step, Consumer<String> r
                                         former.path("kind").asString(""),
                                         former.path("name").asString("")));
             }
+        }
+    }
+
+    /** A failure leaves the StatefulSet without pods, which is safer than the wrong ones. */
+    private JsonNode keepRevision(JsonNode live, String revision) throws InterruptedException {
+        var id =
+                new ObjectId(
+                        new GroupResource("apps", "controllerrevisions"),
+                        step.namespace(),
+                        revision);
+        if (api.find(id.path("apps/v1")).isEmpty()) {
+            throw new ApiClientException(
+                    ApiStatus.bare(
+                            404,
+                            "NotFound",
+                            "it has no pods, because those below its partition need the ControllerRevision "
+                                    + revision));
+        }
+        var patch = JsonNodeFactory.instance.objectNode();
+        patch.withObject("/status").put("currentRevision", revision);
+        return api.patch(step.path() + "/status", live, patch);
+    }
+
+    /** A custom object's status may be the only record of what its controller has done. */
+    private JsonNode keepStatus(JsonNode live) throws InterruptedException {
+        if (!step.object().has("status")) {
+            return live;
+        }
+        ObjectNode patch = Manifests.customStatus(step.object());
+        JsonNode status = live.path("status");
+        if (status.equals(step.object().path("status")) || status.equals(patch.path("status"))) {
+            return live;
+        }
+        if (Manifests.hasStatusWriter(live)) {
+            report.accept("its status is not restored, because a new one has been written");
+            return live;
+        }
+        try {
+            return api.patch(step.path() + "/status", live, patch);
+        } catch (ApiClientException e) {
+            if (!e.isForbidden() && !e.isInvalid() && !e.isNotFound()) {
+                throw e;
+            }
+            report.accept("its status is not restored: " + e.getMessage());
+            return live;
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -44,6 +45,7 @@ record Selection(List<PastObject> restored, Map<PastObject, String> left) {
                     "limitranges",
                     "resourcequotas",
                     "replicationcontrollers",
+                    "controllerrevisions.apps",
                     "replicasets.apps",
                     "deployments.apps",
                     "statefulsets.apps",
@@ -91,14 +93,15 @@ record Selection(List<PastObject> restored, Map<PastObject, String> left) {
         // Only the state of a namespace is complete enough to show that an owner was gone.
         var rules =
                 new Rules(
+                        target,
+                        members,
                         byId,
                         byUid,
                         owner -> target.id().is("namespaces") && isNamespaced.test(owner));
         var restored = new LinkedHashSet<PastObject>();
         var left = new LinkedHashMap<PastObject, String>();
         for (PastObject member : members) {
-            Optional<String> reason =
-                    member.equals(target) ? Optional.empty() : rules.findReasonLeft(member);
+            Optional<String> reason = rules.findReasonLeft(member);
             if (reason.isPresent()) {
                 left.put(member, reason.get());
             } else {
@@ -124,6 +127,8 @@ record Selection(List<PastObject> restored, Map<PastObject, String> left) {
 
     /** The rules that depend on other objects. */
     private record Rules(
+            PastObject target,
+            Set<PastObject> members,
             Map<ObjectId, PastObject> byId,
             Map<String, PastObject> byUid,
             Predicate<PastObject.Owner> wouldBeInState) {
@@ -142,6 +147,9 @@ record Selection(List<PastObject> restored, Map<PastObject, String> left) {
         Optional<String> findReasonLeft(PastObject object) {
             ObjectId id = object.id();
             List<PastObject.Owner> owners = object.owners();
+            if (object.equals(target) || isRevisionOfRestored(object)) {
+                return Optional.empty();
+            }
             if (object.reasonLeft().isPresent()) {
                 return object.reasonLeft();
             }
@@ -158,6 +166,16 @@ record Selection(List<PastObject> restored, Map<PastObject, String> left) {
                 return Optional.of("their owners had been deleted before");
             }
             return Optional.empty();
+        }
+
+        /** A controller creates only the newest revision again, which may not be what ran. */
+        private boolean isRevisionOfRestored(PastObject object) {
+            return object.reasonLeft().equals(Optional.of(PastObject.BY_CONTROLLERS))
+                    && object.workload()
+                            .map(byUid::get)
+                            .filter(owner -> members.contains(owner) && owner.workload().isEmpty())
+                            .filter(owner -> findReasonLeft(owner).isEmpty())
+                            .isPresent();
         }
 
         private boolean wasGone(PastObject.Owner owner) {

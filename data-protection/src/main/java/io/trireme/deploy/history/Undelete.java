@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -35,6 +34,7 @@ import java.util.stream.Stream;
 public final class Undelete {
     private static final Duration PAUSE = Duration.ofMillis(250);
     private static final int CONFLICTS_MAX = 10;
+    private static final String WAITS = "it is created once its deletion has ended";
 
     /** Without these, the rest would fail or start on empty volumes. */
     private static final Set<String> PREREQUISITES =
@@ -44,12 +44,36 @@ public final class Undelete {
                     "persistentvolumes",
                     "persistentvolumeclaims");
 
+    /**
+     * What is kept in memory of a step. Its object is read from the plan for each use.
+     *
+     * @param namespace for a namespace, its name
+     */
+    private record Item(int index, String resource, String namespace, String label, String uid) {
+        static Item of(int index, UndeletePlan.Step step) {
+            return new Item(
+                    index,
+                    step.resource(),
+                    step.is("namespaces") ? step.name() : step.namespace(),
+                    step.label(),
+                    step.uid());
+        }
+    }
+
+    /**
+     * A step as the preview found it.
+     *
+     * @param survives whether the archived object itself still exists
+     */
+    private record Finding(Item item, Restoration.Need need, boolean survives, String detail) {}
+
     private final HistoryClient api;
     private final UndeletePlan plan;
     private final PrintWriter out;
     private final Duration timeout;
-    private final List<Restoration> pending = new ArrayList<>();
-    private final List<Restoration> terminating = new ArrayList<>();
+    private final NamespaceCheck namespaces;
+    private final List<Item> pending = new ArrayList<>();
+    private final List<Item> terminating = new ArrayList<>();
 
     /** The last problem of each object that is not back, by its label. */
     private final Map<String, String> failures = new LinkedHashMap<>();
@@ -58,18 +82,32 @@ public final class Undelete {
     private final Set<String> missing = new HashSet<>();
 
     /** Objects that cannot be finished yet, by the former UID of a missing owner. */
-    private final Map<String, List<Restoration>> awaitingOwner = new HashMap<>();
+    private final Map<String, List<Item>> awaitingOwner = new HashMap<>();
 
     private boolean dataMissing;
+
+    /** What to do if a namespace has been created again since the deletion. */
+    public enum RecreatedNamespace {
+        REFUSE,
+        ALLOW
+    }
 
     /**
      * @param timeout for each wait: for a deletion to end, for retries, and for a node
      */
-    public Undelete(HistoryClient api, UndeletePlan plan, PrintWriter out, Duration timeout) {
+    public Undelete(
+            HistoryClient api,
+            UndeletePlan plan,
+            PrintWriter out,
+            Duration timeout,
+            RecreatedNamespace recreated) {
         this.api = api;
         this.plan = plan;
         this.out = out;
         this.timeout = timeout;
+        this.namespaces =
+                new NamespaceCheck(
+                        api, plan.namespaceUids(), recreated == RecreatedNamespace.ALLOW);
     }
 
     /** Compares the plan with the cluster and prints it; returns whether anything is to do. */
@@ -81,31 +119,36 @@ public final class Undelete {
                 plan.revision());
         plan.notes().forEach(out::println);
         out.println();
-        var states = new ArrayList<Map.Entry<Restoration, Restoration.State>>();
-        for (UndeletePlan.Step step : plan.steps()) {
-            var restoration = new Restoration(api, step, text -> print("note", step.label(), text));
-            states.add(Map.entry(restoration, read(restoration)));
+        var findings = new ArrayList<Finding>();
+        var addons = new TreeSet<String>();
+        for (int i = 0; i < plan.steps().size(); i++) {
+            Restoration restoration = restoration(i);
+            UndeletePlan.Step step = restoration.step();
+            Restoration.State state = read(restoration);
+            findings.add(
+                    new Finding(
+                            Item.of(i, step),
+                            state.need(),
+                            state.live().at("/metadata/uid").asString("").equals(step.uid()),
+                            explanation(state.need(), step)));
+            AddonLabel.find(step.object()).ifPresent(addons::add);
         }
-        boolean underway =
-                states.stream().anyMatch(one -> one.getValue().need() == Restoration.Need.WAIT);
-        states.forEach(one -> schedule(one.getKey(), one.getValue(), underway));
+        boolean underway = findings.stream().anyMatch(one -> one.need() == Restoration.Need.WAIT);
+        findings.forEach(one -> schedule(one, underway));
         plan.left()
                 .forEach(
                         left -> print("skip", left.count() + " " + left.resource(), left.reason()));
-        warnOfAddons();
+        if (findings.stream().anyMatch(one -> one.item().resource().equals("persistentvolumes"))) {
+            warnOfAddons(addons);
+        }
         out.println();
         out.flush();
-        requireNamespace();
+        requireNamespaces(findings.getFirst().item());
         return !pending.isEmpty();
     }
 
     /** An add-on repairs its claims and StatefulSets within seconds, which gives empty volumes. */
-    private void warnOfAddons() {
-        if (plan.steps().stream().noneMatch(step -> step.is("persistentvolumes"))) {
-            return;
-        }
-        var addons = new TreeSet<String>();
-        plan.steps().forEach(step -> AddonLabel.find(step.object()).ifPresent(addons::add));
+    private void warnOfAddons(Set<String> addons) {
         for (String addon : addons) {
             print(
                     "note",
@@ -115,20 +158,24 @@ public final class Undelete {
         }
     }
 
-    private void schedule(Restoration restoration, Restoration.State state, boolean underway) {
-        UndeletePlan.Step step = restoration.step();
-        Restoration.Need need = state.need();
-        if (need == Restoration.Need.WAIT) {
-            terminating.add(restoration);
-        } else if (underway && state.live().at("/metadata/uid").asString("").equals(uid(step))) {
-            // The deletion may still reach it, so it is read again afterwards.
-            need = Restoration.Need.WAIT;
+    private Restoration restoration(int index) {
+        UndeletePlan.Step step = plan.steps().get(index);
+        return new Restoration(api, step, text -> print("note", step.label(), text));
+    }
+
+    private void schedule(Finding finding, boolean underway) {
+        Item item = finding.item();
+        if (finding.need() == Restoration.Need.WAIT) {
+            terminating.add(item);
         }
-        print(need.word(), step.label(), explanation(need, step));
+        // The deletion may still reach it, so it is read again afterwards.
+        boolean waits = underway && finding.survives();
+        Restoration.Need need = waits ? Restoration.Need.WAIT : finding.need();
+        print(need.word(), item.label(), waits ? WAITS : finding.detail());
         dataMissing |= need.leavesData();
         if (need.writes()) {
-            pending.add(restoration);
-            missing.add(uid(step));
+            pending.add(item);
+            missing.add(item.uid());
         }
     }
 
@@ -138,11 +185,9 @@ public final class Undelete {
             case FINISH -> "an earlier run was interrupted";
             case REBIND -> "it outlived its claim";
             case FILL -> "it exists without its settings";
-            case WAIT -> "it is created once its deletion has ended";
-            case EXISTS ->
-                    step.is("namespaces")
-                            ? "its present users get all that is created in it"
-                            : "left as it is";
+            case WAIT -> WAITS;
+            case EXISTS -> "left as it is";
+            case SUPERSEDED -> "its workload exists again";
             case TAKEN -> "another claim has it now, so the former one stays Pending";
             case EXPIRED -> "its ttlSecondsAfterFinished has passed";
             case LOST -> step.dataLost() ? step.note() : "its provisioner is deleting the data";
@@ -151,33 +196,21 @@ public final class Undelete {
         };
     }
 
-    private void requireNamespace() throws IOException, InterruptedException {
-        Set<String> namespaces =
-                pending.stream()
-                        .map(one -> one.step().namespace())
-                        .filter(name -> !name.isEmpty())
-                        .collect(Collectors.toSet());
-        if (namespaces.size() != 1
-                || plan.steps().getFirst().is("namespaces")
-                || plan.steps().getFirst().is(CustomDefinition.RESOURCE.toString())) {
-            return;
-        }
-        String name = namespaces.iterator().next();
+    /** Only a namespace brings itself back, and a CRD's objects may outlast some of theirs. */
+    private void requireNamespaces(Item first) throws IOException, InterruptedException {
+        boolean mayBeGone =
+                first.resource().equals("namespaces")
+                        || first.resource().equals(CustomDefinition.RESOURCE.toString());
         try {
-            if (api.find("/api/v1/namespaces/" + name)
-                    .filter(live -> !live.path("metadata").has("deletionTimestamp"))
-                    .isEmpty()) {
-                throw new IOException(
-                        "namespace "
-                                + name
-                                + " is deleted too; create it, or run: trireme undelete namespace "
-                                + name);
+            for (String name : pending.stream().map(Item::namespace).distinct().toList()) {
+                if (!name.isEmpty() && !namespaces.admits(name) && !mayBeGone) {
+                    throw new IOException(
+                            "namespace %s is deleted too; run `trireme undelete namespace %1$s`, or create it and add %s"
+                                    .formatted(name, NamespaceCheck.OPTION));
+                }
             }
         } catch (ApiClientException e) {
-            // A caller need not be allowed to read the namespace; the creation then reports it.
-            if (!e.isForbidden()) {
-                throw new IOException(e.getMessage(), e);
-            }
+            throw new IOException(HistoryText.printable(e.getMessage()), e);
         }
     }
 
@@ -187,15 +220,15 @@ public final class Undelete {
      * @throws IOException if not everything came back
      */
     public void run() throws IOException, InterruptedException {
-        for (Restoration restoration : terminating) {
-            awaitDeletion(restoration);
+        for (Item item : terminating) {
+            awaitDeletion(restoration(item.index()));
         }
-        var retries = new ArrayList<Restoration>();
-        for (Restoration restoration : pending) {
-            if (PREREQUISITES.contains(restoration.step().resource())) {
-                restorePrerequisite(restoration, retries);
+        var retries = new ArrayList<Item>();
+        for (Item item : pending) {
+            if (PREREQUISITES.contains(item.resource())) {
+                restorePrerequisite(item, retries);
             } else {
-                attempt(restoration, retries);
+                attempt(item, retries);
             }
         }
         retry(retries);
@@ -261,56 +294,58 @@ public final class Undelete {
         }
     }
 
-    private void restorePrerequisite(Restoration restoration, List<Restoration> retries)
+    private void restorePrerequisite(Item item, List<Item> retries)
             throws IOException, InterruptedException {
         Wait wait = newWait();
-        var again = new ArrayList<Restoration>();
+        var again = new ArrayList<Item>();
         do {
             again.clear();
-            attempt(restoration, again);
-        } while (again.contains(restoration) && wait.pause());
-        if (missing.contains(uid(restoration.step()))) {
+            attempt(item, again);
+        } while (again.contains(item) && wait.pause());
+        if (missing.contains(item.uid())) {
             throw new IOException(
                     HistoryText.printable(
                             "cannot bring back %s, which the rest needs: %s"
-                                    .formatted(
-                                            restoration.step().label(),
-                                            failures.get(restoration.step().label()))));
+                                    .formatted(item.label(), failures.get(item.label()))));
         }
         retries.addAll(again);
     }
 
-    private void retry(List<Restoration> first) throws IOException, InterruptedException {
-        List<Restoration> round = first;
+    private void retry(List<Item> first) throws IOException, InterruptedException {
+        List<Item> round = first;
         if (!round.isEmpty()) {
             print(
                     "retry",
                     round.size() + " objects",
-                    failures.getOrDefault(round.getFirst().step().label(), ""));
+                    failures.getOrDefault(round.getFirst().label(), ""));
         }
         for (Wait wait = newWait(); !round.isEmpty() && wait.pause(); ) {
-            var next = new ArrayList<Restoration>();
-            for (Restoration restoration : round) {
-                attempt(restoration, next);
+            var next = new ArrayList<Item>();
+            for (Item item : round) {
+                attempt(item, next);
             }
             round = next;
         }
     }
 
     /** Records a failure, and adds the object to the retries if its cause may pass. */
-    private void attempt(Restoration restoration, List<Restoration> retries)
-            throws IOException, InterruptedException {
+    private void attempt(Item item, List<Item> retries) throws IOException, InterruptedException {
         try {
-            restoreWhenAvailable(restoration);
+            restoreWhenAvailable(item);
         } catch (ApiClientException e) {
-            failures.put(restoration.step().label(), e.getMessage());
+            if (e.isForbidden() && item.resource().equals("controllerrevisions.apps")) {
+                // A namespace's admin may not create them. A workload that needs one fails.
+                print("note", item.label(), "it is not restored: " + e.getMessage());
+                return;
+            }
+            failures.put(item.label(), e.getMessage());
             if (mayPass(e)) {
-                retries.add(restoration);
+                retries.add(item);
             }
         }
-        String uid = uid(restoration.step());
+        String uid = item.uid();
         if (!missing.contains(uid) && awaitingOwner.containsKey(uid)) {
-            for (Restoration dependent : awaitingOwner.remove(uid)) {
+            for (Item dependent : awaitingOwner.remove(uid)) {
                 attempt(dependent, retries);
             }
         }
@@ -323,23 +358,21 @@ public final class Undelete {
     }
 
     /** An outage must not change the order, or workloads could start before their Secrets exist. */
-    private void restoreWhenAvailable(Restoration restoration)
-            throws IOException, InterruptedException {
+    private void restoreWhenAvailable(Item item) throws IOException, InterruptedException {
         Wait wait = newWait();
         int conflicts = 0;
         while (true) {
             try {
-                restore(restoration);
+                restore(item);
                 return;
             } catch (ApiClientException e) {
                 if (e.isUnavailable() || e.isTooManyRequests() || e.code() == 504) {
-                    if (!wait.pause()) {
+                    // A write whose server fell silent may end the next server too.
+                    if (e.reason().equals(HistoryClient.NO_RESPONSE) || !wait.pause()) {
                         throw new IOException(
                                 HistoryText.printable(
                                         "stopped at %s: %s; run the command again"
-                                                .formatted(
-                                                        restoration.step().label(),
-                                                        e.getMessage())),
+                                                .formatted(item.label(), e.getMessage())),
                                 e);
                     }
                 } else if (e.code() != 409 || ++conflicts > CONFLICTS_MAX) {
@@ -349,11 +382,16 @@ public final class Undelete {
         }
     }
 
-    private void restore(Restoration restoration) throws InterruptedException {
+    private void restore(Item item) throws IOException, InterruptedException {
+        Restoration restoration = restoration(item.index());
         UndeletePlan.Step step = restoration.step();
         Restoration.State state = restoration.read();
         if (state.need() == Restoration.Need.WAIT) {
             throw new ApiClientException(ApiStatus.unavailable("it is still being deleted"));
+        }
+        if (!item.namespace().isEmpty()) {
+            // It may have been created since the preview. If it is gone, the write reports that.
+            var _ = namespaces.admits(item.namespace());
         }
         JsonNode live = restoration.write(state);
         if (step.is(CustomDefinition.RESOURCE.toString())
@@ -361,13 +399,13 @@ public final class Undelete {
             throw new ApiClientException(
                     ApiStatus.unavailable("it is not established; see its conditions"));
         }
-        missing.remove(uid(step));
+        missing.remove(item.uid());
         failures.remove(step.label());
         dataMissing |= state.need().leavesData();
         Optional<String> owner =
                 step.ownerPaths().keySet().stream().filter(missing::contains).findFirst();
         if (owner.isPresent()) {
-            awaitingOwner.computeIfAbsent(owner.get(), _ -> new ArrayList<>()).add(restoration);
+            awaitingOwner.computeIfAbsent(owner.get(), _ -> new ArrayList<>()).add(item);
             failures.put(step.label(), "it was created, but its owner is not back");
         } else if (state.need().writes()) {
             restoration.finish(live);
@@ -379,24 +417,20 @@ public final class Undelete {
 
     private void awaitVolumes() throws IOException, InterruptedException {
         Wait wait = newWait();
-        for (Restoration restoration : pending) {
-            while (restoration.step().is("persistentvolumes")
-                    && read(restoration)
+        for (Item item : pending) {
+            while (item.resource().equals("persistentvolumes")
+                    && read(restoration(item.index()))
                             .live()
                             .at("/metadata/annotations")
                             .has(LocalVolumeProtocol.RESTORING)) {
                 if (!wait.pause()) {
                     failures.put(
-                            restoration.step().label(),
+                            item.label(),
                             "its node has not confirmed that the data is back; see the volume's Events");
                     break;
                 }
             }
         }
-    }
-
-    private static String uid(UndeletePlan.Step step) {
-        return step.object().at("/metadata/uid").asString("");
     }
 
     private Wait newWait() {

@@ -1,5 +1,7 @@
 package io.trireme.deploy.history;
 
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.time.Instant;
@@ -7,10 +9,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One page of the objects that an undelete brings back, in the order of their creation.
+ * The objects that an undelete brings back, in the order of their creation.
+ *
+ * <p>A server sends it as lines of JSON. The first has all but the steps. Each further line has one
+ * step and its {@code index}, in the order of the archive, which is read once for all of them.
  *
  * @param revision at which the deletion began
- * @param total the number of steps on all pages
+ * @param total the number of steps
+ * @param namespaceUids of the steps' namespaces when the deletion began, by name
  * @param complete false if the caller may not read the history of some objects, or no key decrypts
  *     some
  */
@@ -21,11 +27,25 @@ public record UndeletePlan(
         List<String> notes,
         List<Step> steps,
         int total,
+        Map<String, String> namespaceUids,
         List<Left> left,
         boolean complete) {
     /** The note that makes a client ask the other servers for their plans. */
     static final String GAP_FOLLOWS =
             "The archive has a gap after this deletion, which may hide a later deletion.";
+
+    UndeletePlan with(List<String> otherNotes, List<Step> otherSteps) {
+        return new UndeletePlan(
+                target,
+                revision,
+                time,
+                otherNotes,
+                otherSteps,
+                total,
+                namespaceUids,
+                left,
+                complete);
+    }
 
     boolean gapFollows() {
         return notes.contains(GAP_FOLLOWS);
@@ -46,6 +66,26 @@ public record UndeletePlan(
             Map<String, String> ownerPaths,
             boolean dataLost,
             String note) {
+        /** The object bypasses the mapper, whose limit on nesting leaves no room around it. */
+        static Step of(JsonNode json) {
+            var fields = (ObjectNode) json;
+            var object = (ObjectNode) fields.replace("object", fields.objectNode());
+            return JsonMapper.shared().treeToValue(fields, Step.class).with(object);
+        }
+
+        ObjectNode toJson() {
+            ObjectNode fields = JsonMapper.shared().valueToTree(with(object.objectNode()));
+            return fields.set("object", object);
+        }
+
+        private Step with(ObjectNode other) {
+            return new Step(resource, namespace, name, path, other, ownerPaths, dataLost, note);
+        }
+
+        String uid() {
+            return object.at("/metadata/uid").asString("");
+        }
+
         boolean is(String qualifiedResource) {
             return resource.equals(qualifiedResource);
         }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.trireme.api.codec.Json;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
+import io.trireme.apiserver.BodySink;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.registry.object.Undecryptable;
 import io.trireme.deploy.archive.ChangeHistory;
@@ -14,32 +15,41 @@ import io.trireme.store.KeyValue;
 import io.trireme.store.Revision;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
-/** Reads the state before a deletion from the archive, and returns a page of its plan. */
+/** Reads the state before a deletion from the archive, and writes its plan. */
 record UndeletePlanner(
         ChangeHistory history, Kinds kinds, Permissions permissions, ObjectReader live) {
     private static final int OBJECTS_MAX = 100_000;
-    private static final int PAGE_BYTES = 8 << 20;
+
+    /**
+     * A plan without the bodies of its objects.
+     *
+     * @param head has no steps
+     * @param indexes of the steps, by their keys
+     */
+    record Outline(UndeletePlan head, NavigableMap<Bytes, Integer> indexes) {}
 
     /**
      * @param atMost selects the last deletion that began at or before this revision
-     * @param from the index of the page's first step
      */
-    UndeletePlan plan(ObjectId target, Revision atMost, long from) throws IOException {
-        permissions.require(target);
-        List<Deletion> deletions = Deletion.lastTwo(history, target, atMost);
+    Outline plan(ObjectId target, Revision atMost) throws IOException {
+        Revision visible = permissions.require(target);
+        List<Deletion> deletions = Deletion.lastTwo(history, target, visible, atMost);
         List<ChangeHistory.Span> spans = history.spans();
         if (deletions.isEmpty() || !HistoryReader.covers(spans, deletions.getFirst().before())) {
             throw notFound(
@@ -47,7 +57,8 @@ record UndeletePlanner(
         }
         Deletion deletion = deletions.getFirst();
         var notes = new ArrayList<String>();
-        Selection selection = select(target, deletion, notes);
+        var namespaceUids = new TreeMap<String, String>();
+        Selection selection = select(target, deletion, notes, namespaceUids);
         if (spans.subList(0, spans.size() - 1).stream()
                 .map(ChangeHistory.Span::last)
                 .anyMatch(end -> !deletion.before().isAfter(end) && atMost.isAfter(end))) {
@@ -60,12 +71,17 @@ record UndeletePlanner(
                             + " selects that deletion.");
         }
         var left = new LinkedHashMap<>(selection.left());
-        left.keySet().removeIf(object -> !permissions.mayList(object.id()));
-        var allowed = new ArrayList<PastObject>();
+        left.keySet().removeIf(object -> !permissions.mayList(object.id(), deletion.before()));
+        var indexes = new TreeMap<Bytes, Integer>();
+        var namespaces = new HashSet<String>();
         var withheld = new TreeSet<String>();
         for (PastObject object : selection.restored()) {
-            if (object.id().equals(target) || permissions.mayList(object.id())) {
-                allowed.add(object);
+            if (object.id().equals(target) || permissions.mayList(object.id(), deletion.before())) {
+                indexes.put(object.id().key().start(), indexes.size());
+                namespaces.add(
+                        object.id().is("namespaces")
+                                ? object.id().name()
+                                : object.id().namespace());
             } else {
                 withheld.add(object.id().resource().toString());
             }
@@ -76,32 +92,41 @@ record UndeletePlanner(
                             + String.join(", ", withheld)
                             + ".");
         }
-        return new UndeletePlan(
-                target.toString(),
-                deletion.began().value(),
-                deletion.time(),
-                notes,
-                steps(page(allowed, from), deletion.before()),
-                allowed.size(),
-                counted(left),
-                withheld.isEmpty() && !selection.left().containsValue(PastObject.UNDECRYPTABLE));
+        namespaceUids.keySet().retainAll(namespaces);
+        var head =
+                new UndeletePlan(
+                        target.toString(),
+                        deletion.began().value(),
+                        deletion.time(),
+                        notes,
+                        List.of(),
+                        indexes.size(),
+                        namespaceUids,
+                        counted(left),
+                        withheld.isEmpty()
+                                && !selection.left().containsValue(PastObject.UNDECRYPTABLE));
+        return new Outline(head, indexes);
     }
 
-    private Selection select(ObjectId target, Deletion deletion, List<String> notes)
+    private Selection select(
+            ObjectId target,
+            Deletion deletion,
+            List<String> notes,
+            Map<String, String> namespaceUids)
             throws IOException {
         var state = new ArrayList<PastObject>();
         history.state(
                 ObjectId.ALL,
                 deletion.before(),
                 entry -> {
-                    ObjectId.find(entry.key())
-                            .filter(id -> mayBelong(target, id, entry))
+                    Optional<ObjectId> found = ObjectId.find(entry.key());
+                    found.filter(id -> id.is("namespaces"))
+                            .ifPresent(id -> namespaceUids.put(id.name(), uid(entry)));
+                    found.filter(id -> mayBelong(target, id, entry))
                             .ifPresent(
                                     id -> {
                                         JsonNode object = Json.parse(entry.value().array());
-                                        state.add(
-                                                PastObject.of(
-                                                        id, object, entry.value().sizeBytes()));
+                                        state.add(PastObject.of(id, object));
                                         if (id.equals(target)) {
                                             check(target, object, notes);
                                         }
@@ -135,6 +160,10 @@ record UndeletePlanner(
         return Selection.of(root, state, namespaced::contains);
     }
 
+    private static String uid(KeyValue entry) {
+        return Json.parse(entry.value().array()).at("/metadata/uid").asString("");
+    }
+
     private static void check(ObjectId target, JsonNode object, List<String> notes) {
         if (object.at("/metadata/annotations").has(Undecryptable.ANNOTATION)) {
             throw notFound("no key decrypts the archived version of " + target);
@@ -162,43 +191,36 @@ record UndeletePlanner(
                 && new String(entry.value().array(), UTF_8).contains("\"ownerReferences\"");
     }
 
-    private static List<PastObject> page(List<PastObject> all, long from) {
-        var page = new ArrayList<PastObject>();
-        long bytes = 0;
-        for (long i = from; i < all.size() && bytes < PAGE_BYTES; i++) {
-            page.add(all.get((int) i));
-            bytes += page.getLast().sizeBytes();
-        }
-        return page;
+    /** Writes the lines of a plan, with one object in memory at a time. */
+    void write(Outline outline, BodySink client) throws IOException {
+        client.write(line(JsonMapper.shared().valueToTree(outline.head())));
+        client.flush();
+        NavigableMap<Bytes, Integer> indexes = outline.indexes();
+        history.state(
+                new KeyRange(indexes.firstKey(), indexes.lastKey().next()),
+                new Revision(outline.head().revision() - 1),
+                entry -> {
+                    if (indexes.containsKey(entry.key())) {
+                        try {
+                            UndeletePlan.Step step =
+                                    step(
+                                            ObjectId.find(entry.key()).orElseThrow(),
+                                            (ObjectNode) Json.parse(entry.value().array()));
+                            client.write(
+                                    line(step.toJson().put("index", indexes.get(entry.key()))));
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    }
+                    return true;
+                });
     }
 
-    private List<UndeletePlan.Step> steps(List<PastObject> page, Revision revision)
-            throws IOException {
-        var keys =
-                page.stream()
-                        .map(object -> object.id().key().start())
-                        .collect(Collectors.toCollection(TreeSet::new));
-        var values = new HashMap<Bytes, Bytes>();
-        if (!keys.isEmpty()) {
-            history.state(
-                    new KeyRange(keys.first(), keys.last().next()),
-                    revision,
-                    entry -> {
-                        if (keys.contains(entry.key())) {
-                            values.put(entry.key(), entry.value());
-                        }
-                        return true;
-                    });
-        }
-        var steps = new ArrayList<UndeletePlan.Step>();
-        for (PastObject object : page) {
-            steps.add(
-                    step(
-                            object.id(),
-                            (ObjectNode)
-                                    Json.parse(values.get(object.id().key().start()).array())));
-        }
-        return steps;
+    private static byte[] line(JsonNode value) {
+        byte[] json = Json.write(value);
+        byte[] line = Arrays.copyOf(json, json.length + 1);
+        line[json.length] = '\n';
+        return line;
     }
 
     private UndeletePlan.Step step(ObjectId id, ObjectNode object) throws IOException {

@@ -2,11 +2,13 @@ package io.trireme.deploy.history;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.codec.Json;
+import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.User;
 
 import org.junit.jupiter.api.Test;
@@ -29,7 +31,7 @@ final class HistoryReaderTest {
 
     private final FakeHistory history = new FakeHistory();
     private final HistoryReader reader =
-            new HistoryReader(history, new Permissions(_ -> true, User.of("u")));
+            new HistoryReader(history, new Permissions(_ -> true, User.of("u"), history));
 
     private ObjectHistory versions(long sinceSeconds, int limit) throws IOException {
         return reader.versions(
@@ -249,5 +251,40 @@ final class HistoryReaderTest {
         after.withObject("/items/" + (count - 1)).put("changed", true);
 
         assertEquals("one", FieldManagers.writer(before, after));
+    }
+
+    @Test
+    void rightInANamespaceDoesNotReachAnEarlierOneOfThatName() throws IOException {
+        history.put("core/namespaces/a", "{}");
+        history.put(SECRET, "{type: earlier}");
+        history.put("core/secrets/a/gone", "{}");
+        history.delete(SECRET);
+        history.delete("core/secrets/a/gone");
+        history.delete("core/namespaces/a");
+        history.put("core/namespaces/a", "{}");
+        history.put(SECRET, "{type: own}");
+        // The verb history is granted everywhere, but get and list only in the namespace.
+        var tenant =
+                new HistoryReader(
+                        history,
+                        new Permissions(
+                                one -> one.namespace().equals("a") || one.verb().equals("history"),
+                                User.of("u"),
+                                history));
+        var query = new HistoryQuery("", "a", "", Instant.EPOCH, false, false, 50);
+
+        ObjectHistory own = tenant.versions(FakeHistory.id(SECRET), query, true);
+
+        assertEquals(1, own.versions().size());
+        assertFalse(own.versions().getFirst().diff().contains("earlier"));
+        assertThrows(
+                ApiStatusException.class,
+                () -> tenant.versions(FakeHistory.id("core/secrets/a/gone"), query, true));
+        assertEquals(
+                List.of("s"),
+                tenant.list(Optional.empty(), query).items().stream()
+                        .map(ChangeList.Item::name)
+                        .toList());
+        assertEquals(3, versions(0, 50).versions().size());
     }
 }

@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.trireme.api.GroupResource;
+import io.trireme.api.codec.Json;
 import io.trireme.api.kinds.catalog.BuiltInKinds;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ObjectReader;
@@ -14,12 +17,15 @@ import io.trireme.apiserver.rbac.Attributes;
 import io.trireme.apiserver.registry.object.Undecryptable;
 import io.trireme.store.Revision;
 
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,9 +38,10 @@ final class UndeletePlannerTest {
 
     private final FakeHistory history = new FakeHistory();
     private final Map<String, ObjectNode> live = new HashMap<>();
+    private final List<HistoryClient> clients = new ArrayList<>();
     private Predicate<Attributes> authorizer = _ -> true;
 
-    private UndeletePlan plan(String key, long from) throws IOException {
+    private UndeletePlan plan(String key) throws IOException {
         var reader =
                 new ObjectReader() {
                     @Override
@@ -53,12 +60,28 @@ final class UndeletePlannerTest {
                         throw new UnsupportedOperationException();
                     }
                 };
-        return new UndeletePlanner(
+        var planner =
+                new UndeletePlanner(
                         history,
                         new Kinds(BuiltInKinds.definitions(), history),
-                        new Permissions(authorizer, User.of("u")),
-                        reader)
-                .plan(FakeHistory.id(key), Revision.MAX, from);
+                        new Permissions(authorizer, User.of("u"), history),
+                        reader);
+        var server = new FakeLines();
+        planner.write(planner.plan(FakeHistory.id(key), Revision.MAX), server);
+        var client = new HistoryClient(server);
+        clients.add(client);
+        try {
+            return client.plan("", "", "", 0);
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    @AfterEach
+    void closeClients() throws IOException {
+        for (HistoryClient client : clients) {
+            client.close();
+        }
     }
 
     private static List<String> names(UndeletePlan plan) {
@@ -102,7 +125,7 @@ final class UndeletePlannerTest {
         history.delete(SHOP);
         history.put(SHOP, "{}");
 
-        UndeletePlan plan = plan(SHOP, 0);
+        UndeletePlan plan = plan(SHOP);
 
         assertEquals(
                 List.of("shop", "volume", "data", "of-node", "role", "web", "manual", "db"),
@@ -114,13 +137,58 @@ final class UndeletePlannerTest {
 
     @Test
     void secretOfAnOwnerThatIsLeftToItsControllerStillComesBack() throws IOException {
+        history.put("apps/statefulsets/shop/db", "{}");
+        history.put("core/pods/shop/db-0", ownedBy("apps/v1", "StatefulSet", "db", true));
+        history.put("core/services/shop/db-1", ownedBy("apps/v1", "StatefulSet", "db", true));
+        history.put("core/secrets/shop/key", ownedBy("v1", "Service", "db-1", true));
+        history.put("core/secrets/shop/unrelated", "{}");
+        history.delete("apps/statefulsets/shop/db");
+
+        assertEquals(List.of("key", "db"), names(plan("apps/statefulsets/shop/db")));
+    }
+
+    @Test
+    void revisionsComeBeforeTheirWorkloadUnlessAnOperatorCreatesThat() throws IOException {
+        history.put(SHOP, "{}");
         history.put("apps/deployments/shop/web", "{}");
         history.put("apps/replicasets/shop/web-1", ownedBy("apps/v1", "Deployment", "web", true));
-        history.put("core/secrets/shop/key", ownedBy("apps/v1", "ReplicaSet", "web-1", true));
-        history.put("core/secrets/shop/unrelated", "{}");
-        history.delete("apps/deployments/shop/web");
+        history.put("apps/deployments/shop/made", ownedBy("a.test/v1", "App", "app", true));
+        history.put("apps/replicasets/shop/made-1", ownedBy("apps/v1", "Deployment", "made", true));
+        history.put("apps/daemonsets/shop/logs", "{}");
+        history.put(
+                "apps/controllerrevisions/shop/logs-1",
+                ownedBy("apps/v1", "DaemonSet", "logs", true));
+        history.put("batch/cronjobs/shop/daily", "{}");
+        history.put("batch/jobs/shop/daily-1", ownedBy("batch/v1", "CronJob", "daily", true));
+        history.delete(SHOP);
 
-        assertEquals(List.of("key", "web"), names(plan("apps/deployments/shop/web", 0)));
+        UndeletePlan plan = plan(SHOP);
+
+        assertEquals(List.of("shop", "logs-1", "web-1", "web", "logs", "daily"), names(plan));
+        assertTrue(
+                plan.left()
+                        .contains(
+                                new UndeletePlan.Left(
+                                        "jobs.batch",
+                                        1,
+                                        "their CronJob starts only its future runs")));
+    }
+
+    @Test
+    void tenantGetsNoPlanWithObjectsOfAnEarlierNamespace() throws IOException {
+        String key = "core/secrets/shop/key";
+        history.put(SHOP, "{}");
+        history.put(key, "{}");
+        history.put(SHOP, MARKED);
+        history.delete(key);
+        history.delete(SHOP);
+        history.put(SHOP, "{}");
+        assertEquals(Map.of("shop", "shop"), plan(key).namespaceUids());
+
+        authorizer = one -> one.namespace().equals("shop") || one.resource().equals("namespaces");
+
+        assertEquals(404, assertThrows(ApiStatusException.class, () -> plan(key)).status().code());
+        assertEquals(List.of("shop"), names(plan(SHOP)));
     }
 
     @Test
@@ -132,7 +200,7 @@ final class UndeletePlannerTest {
         authorizer =
                 request -> !(request.resource().equals("secrets") && request.verb().equals("list"));
 
-        UndeletePlan plan = plan(SHOP, 0);
+        UndeletePlan plan = plan(SHOP);
 
         assertEquals(List.of("shop"), names(plan));
         assertFalse(plan.complete());
@@ -154,22 +222,25 @@ final class UndeletePlannerTest {
                 ownedBy("v1", "Namespace", "shop", false));
         history.delete(SHOP);
 
-        assertEquals(List.of("shop", "data"), names(plan(SHOP, 0)));
+        assertEquals(List.of("shop", "data"), names(plan(SHOP)));
     }
 
     @Test
-    void largePlanComesInPages() throws IOException {
+    void largeAndDeeplyNestedObjectsArriveWhole() throws IOException {
         history.put(SHOP, "{}");
-        for (int i = 0; i < 10; i++) {
-            var map = (ObjectNode) FakeHistory.tree("{metadata: {uid: u" + i + "}}");
-            history.put(
-                    FakeHistory.id("core/configmaps/shop/c" + i),
-                    map.put("data", "x".repeat(1 << 20)));
+        String nested = "{\"a\":".repeat(Json.DEPTH_MAX - 1) + 0 + "}".repeat(Json.DEPTH_MAX - 1);
+        var map = JsonNodeFactory.instance.objectNode().put("data", "x".repeat(1 << 20));
+        map.set("spec", Json.parse(nested.getBytes(UTF_8)));
+        for (int i = 0; i < 20; i++) {
+            map.withObject("/metadata").put("uid", "u" + i);
+            history.put(FakeHistory.id("core/configmaps/shop/c" + (char) ('a' + i)), map);
         }
         history.delete(SHOP);
 
-        assertEquals(9, plan(SHOP, 0).steps().size());
-        assertEquals(List.of("c8", "c9"), names(plan(SHOP, 9)));
+        UndeletePlan plan = plan(SHOP);
+
+        assertEquals(21, plan.steps().size());
+        assertEquals(map, plan.steps().getLast().object());
     }
 
     @Test
@@ -184,7 +255,7 @@ final class UndeletePlannerTest {
                   nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{values: [n1]}]}]}}
                 """);
         history.delete(key);
-        assertTrue(plan(key, 0).steps().getFirst().dataLost());
+        assertTrue(plan(key).steps().getFirst().dataLost());
 
         live.put(
                 "n1",
@@ -193,7 +264,7 @@ final class UndeletePlannerTest {
                                 "{metadata: {annotations: {storage.trireme.io/deleted-volumes: pvc-1=noon}}}"));
 
         assertEquals(
-                "with its data, which n1 keeps until noon", plan(key, 0).steps().getFirst().note());
+                "with its data, which n1 keeps until noon", plan(key).steps().getFirst().note());
     }
 
     @Test
@@ -215,14 +286,20 @@ final class UndeletePlannerTest {
                 "{metadata: {annotations: {%s: 'true'}}}".formatted(Undecryptable.ANNOTATION));
         history.delete(SHOP);
 
-        UndeletePlan plan = plan(SHOP, 0);
+        UndeletePlan plan = plan(SHOP);
 
         assertEquals(List.of("shop"), names(plan));
         assertFalse(plan.complete());
         var failed =
                 assertThrows(
                         IOException.class,
-                        new Undelete(null, plan, null, Duration.ZERO)::requireComplete);
+                        new Undelete(
+                                        null,
+                                        plan,
+                                        null,
+                                        Duration.ZERO,
+                                        Undelete.RecreatedNamespace.REFUSE)
+                                ::requireComplete);
         assertTrue(failed.getMessage().contains("no key decrypts them"), failed::getMessage);
     }
 }

@@ -7,10 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.codec.Json;
+import io.trireme.api.status.ApiStatus;
 import io.trireme.client.ApiCall;
+import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiResponse;
 import io.trireme.client.ApiStream;
 import io.trireme.client.ApiTransport;
+import io.trireme.client.ApiUnreachableException;
 
 import org.junit.jupiter.api.Test;
 
@@ -23,12 +26,14 @@ import java.io.StringWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -39,6 +44,11 @@ final class UndeleteTest {
 
     /** Returns the status with which a creation fails, or 0. */
     private Function<String, Integer> failure = _ -> 0;
+
+    private Undelete.RecreatedNamespace recreated = Undelete.RecreatedNamespace.REFUSE;
+
+    /** Changes what is created, as a webhook does. */
+    private Consumer<ObjectNode> admission = _ -> {};
 
     /** An API that stores what is created, and ignores patches. */
     private final class Api implements ApiTransport {
@@ -52,6 +62,7 @@ final class UndeleteTest {
                 if (status != 0) {
                     return new ApiResponse(status, new TreeMap<>(), "{}".getBytes(UTF_8));
                 }
+                admission.accept((ObjectNode) object);
                 path += "/" + name;
                 stored.put(path, object);
             }
@@ -89,6 +100,7 @@ final class UndeleteTest {
                         List.of(),
                         steps,
                         steps.size(),
+                        Map.of("shop", "first"),
                         List.of(),
                         true);
         var undelete =
@@ -96,7 +108,8 @@ final class UndeleteTest {
                         new HistoryClient(new Api()),
                         plan,
                         new PrintWriter(out),
-                        Duration.ofMinutes(1));
+                        Duration.ofMinutes(1),
+                        recreated);
         assertTrue(undelete.preview(ZoneOffset.UTC));
         undelete.run();
     }
@@ -186,5 +199,108 @@ final class UndeleteTest {
         assertTrue(out.toString().contains("replaced  persistentvolumes"), out::toString);
         assertTrue(
                 out.toString().contains("`trireme addon remove db --keep-objects`"), out::toString);
+    }
+
+    private static UndeletePlan.Step secretInShop() {
+        var object = (ObjectNode) FakeHistory.tree("{metadata: {name: key, uid: key}}");
+        return new UndeletePlan.Step(
+                "secrets", "shop", "key", "/r/key", object, Map.of(), false, "");
+    }
+
+    @Test
+    void namespaceWithAnotherUidGetsNothingUnlessThatIsAllowed() throws Exception {
+        stored.put("/api/v1/namespaces/shop", FakeHistory.tree("{metadata: {uid: second}}"));
+
+        var refused = assertThrows(IOException.class, () -> undelete(List.of(secretInShop())));
+
+        assertTrue(refused.getMessage().contains("--allow-recreated-namespace"), refused::toString);
+        assertEquals(1, stored.size());
+        recreated = Undelete.RecreatedNamespace.ALLOW;
+        undelete(List.of(secretInShop()));
+        assertTrue(stored.containsKey("/r/key"));
+    }
+
+    @Test
+    void namespaceThatIsCreatedAgainAfterThePreviewGetsNothing() {
+        admission =
+                _ ->
+                        stored.put(
+                                "/api/v1/namespaces/shop",
+                                FakeHistory.tree("{metadata: {uid: second}}"));
+
+        assertThrows(
+                IOException.class,
+                () -> undelete(List.of(step("namespaces", "{}"), secretInShop())));
+
+        assertEquals(Set.of("/api/v1/namespaces/shop", "/r/namespaces"), stored.keySet());
+    }
+
+    @Test
+    void writeWhoseServerFellSilentIsNotSentAgain() {
+        var calls = new AtomicInteger();
+        failure =
+                _ -> {
+                    calls.incrementAndGet();
+                    throw ApiUnreachableException.outcomeUnknown("connection reset", null);
+                };
+
+        var stopped = assertThrows(IOException.class, () -> undelete("secrets", "configmaps"));
+
+        assertTrue(stopped.getMessage().endsWith("run the command again"), stopped::toString);
+        assertEquals(1, calls.get());
+    }
+
+    @Test
+    void requestThatEndedAServerEndsTheSearchOfTheArchives() {
+        stored.put("/trireme/v1/status", FakeHistory.tree("{}"));
+        HistoryClient.Request<String> request =
+                _ -> {
+                    throw new ApiClientException(ApiStatus.bare(502, "BadGateway", "no response"));
+                };
+
+        assertThrows(
+                IOException.class,
+                () ->
+                        new HistoryClient.Archive("server-2", new Api())
+                                .read(request, new ArrayList<>()));
+    }
+
+    @Test
+    void fieldsThatAdmissionChangedAreNamed() throws Exception {
+        admission = object -> object.withObject("/spec/containers/0").put("image", "mirror/i");
+
+        undelete(List.of(step("pods", "{spec: {nodeName: n, containers: [{image: i}]}}")));
+
+        assertTrue(
+                out.toString()
+                        .contains("admission or a default changed spec.containers[0].image\n"),
+                out::toString);
+    }
+
+    @Test
+    void podsThatChangeTheirTemplateAreCounted() throws Exception {
+        undelete(
+                List.of(
+                        step(
+                                "daemonsets.apps",
+                                "{status: {currentNumberScheduled: 5, updatedNumberScheduled: 2}}")));
+
+        assertTrue(
+                out.toString().contains("3 of its pods ran an earlier template, and 0 will"),
+                out::toString);
+    }
+
+    @Test
+    void statefulSetWithoutTheRevisionOfItsPartitionStartsNoPod() {
+        String set =
+                """
+                spec: {replicas: 3, updateStrategy: {rollingUpdate: {partition: 2}}}
+                status: {currentRevision: db-1, updateRevision: db-2, replicas: 3, updatedReplicas: 1}
+                """;
+
+        assertThrows(IOException.class, () -> undelete(List.of(step("statefulsets.apps", set))));
+
+        assertEquals(0, stored.get("/r/statefulsets.apps").at("/spec/replicas").asInt());
+        assertTrue(out.toString().contains("need the ControllerRevision db-1"), out::toString);
     }
 }

@@ -22,6 +22,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 
 /** Prints an object's versions, or the objects that changed. */
 @Command(
@@ -109,10 +110,10 @@ public final class HistoryCommand implements Callable<Integer> {
         try (var client = HistoryClient.open(cluster.endpoint())) {
             if (list) {
                 ChangeList changes = client.list(query);
-                print(changes, HistoryText.of(changes, start, zone));
+                print(changes, () -> HistoryText.of(changes, start, zone));
             } else {
                 ObjectHistory versions = client.versions(query, showSecrets);
-                print(versions, HistoryText.of(versions, start, zone));
+                print(versions, () -> HistoryText.of(versions, start, zone));
             }
         }
         return 0;
@@ -127,7 +128,7 @@ public final class HistoryCommand implements Callable<Integer> {
         }
     }
 
-    private void print(Object document, String text) {
-        output.print(spec.commandLine().getOut(), document, text);
+    private void print(Object document, Supplier<String> text) {
+        output.print(spec.commandLine().getOut(), document, out -> out.print(text.get()));
     }
 }

@@ -51,6 +51,12 @@ public final class UndeleteCommand implements Callable<Integer> {
                     "undo the deletion that trireme history shows at this revision (default: the last)")
     private long revision;
 
+    @Option(
+            names = "--allow-recreated-namespace",
+            description =
+                    "restore into a namespace that was created again, whose present users then get the Secrets and volumes")
+    private boolean allowRecreatedNamespace;
+
     @Option(names = "--dry-run", description = "print the plan, and change nothing")
     private boolean dryRun;
 
@@ -94,7 +100,15 @@ public final class UndeleteCommand implements Callable<Integer> {
                             object.name(),
                             revision);
             out.println("Cluster: " + cluster.name());
-            var undelete = new Undelete(client, plan, out, timeout);
+            var undelete =
+                    new Undelete(
+                            client,
+                            plan,
+                            out,
+                            timeout,
+                            allowRecreatedNamespace
+                                    ? Undelete.RecreatedNamespace.ALLOW
+                                    : Undelete.RecreatedNamespace.REFUSE);
             boolean work = undelete.preview(ZoneId.systemDefault());
             if (dryRun) {
                 out.println("This is a dry run; nothing was changed.");

@@ -123,7 +123,8 @@ final class Undeletes implements Feature {
                         client,
                         client.plan("secret", NAMESPACE, name(), 0),
                         new PrintWriter(Writer.nullWriter()),
-                        Duration.ofMinutes(2));
+                        Duration.ofMinutes(2),
+                        Undelete.RecreatedNamespace.REFUSE);
         if (undelete.preview(ZoneOffset.UTC)) {
             undelete.run();
         } else {
