@@ -158,17 +158,22 @@ public final class HttpTransport implements ApiTransport {
             int index = (first + i) % count;
             long began = System.nanoTime();
             long deadline = began + config.callLimit().toNanos();
+            boolean answered = false;
             try {
+                if (call.costly()) {
+                    probe(call, index);
+                    answered = true;
+                }
                 return reading.read(awaitHead(call, index, handler), deadline);
             } catch (IOException e) {
                 choice.failed(index);
                 if (e instanceof HttpTimeoutException) {
                     failSilentStreams(config.servers().get(index), began, e);
                 }
-                if (call.costly() && !neverSent(e)) {
+                if (answered) {
                     throw ApiUnreachableException.suspect(call, describe(call, index, e), e);
                 }
-                if (!call.readOnly() && !neverSent(e)) {
+                if (!call.readOnly() && !call.costly() && !neverSent(e)) {
                     throw ApiUnreachableException.outcomeUnknown(describe(call, index, e), e);
                 }
                 last = e;
@@ -179,6 +184,16 @@ public final class HttpTransport implements ApiTransport {
         }
         throw ApiUnreachableException.withoutEffect(
                 describe(call, (first + count - 1) % count, last), last);
+    }
+
+    /**
+     * Shows that a server is up before it gets a costly call. The failure of that call cannot tell:
+     * the JDK's client may repeat a GET by itself, and then reports only the refused connection.
+     */
+    private void probe(ApiCall call, int index) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + config.callLimit().toNanos();
+        var version = new ApiCall("GET", "/version", call.headers(), new byte[0]);
+        var _ = awaitHead(version, index, _ -> new WholeBody()).body().await(deadline);
     }
 
     /** Runs on the caller's thread, so a busy shared pool cannot delay the response. */

@@ -211,9 +211,13 @@ class HttpTransportTest {
         var seen = new AtomicInteger();
         serve(
                 exchange -> {
-                    seen.incrementAndGet();
-                    exchange.sendResponseHeaders(200, 100);
-                    exchange.close();
+                    if (exchange.getRequestURI().getPath().equals("/version")) {
+                        reply(exchange, 200, "up");
+                    } else {
+                        seen.incrementAndGet();
+                        exchange.sendResponseHeaders(200, 100);
+                        exchange.close();
+                    }
                 });
 
         var failed =

@@ -1,5 +1,8 @@
 package io.trireme.deploy.life;
 
+import io.trireme.apiserver.ApiReply;
+import io.trireme.apiserver.HttpHeaders;
+import io.trireme.apiserver.User;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiResponse;
 import io.trireme.client.ApiStream;
@@ -11,6 +14,7 @@ import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.life.runtime.Replaces;
 import io.trireme.deploy.life.runtime.Scheduler;
 import io.trireme.deploy.life.runtime.SimulatedProcess;
+import io.trireme.deploy.loopback.LoopbackTransport;
 import io.trireme.deploy.pki.Credential;
 
 import java.io.IOException;
@@ -118,9 +122,19 @@ public record Https(List<URI> servers, Credential client) implements ApiTranspor
         return response.join();
     }
 
+    /** The whole response arrives at once, so it must have an end. */
     @Override
-    public ApiStream stream(ApiCall call) {
-        throw new AssertionError("streams are not simulated");
+    public ApiStream stream(ApiCall call) throws InterruptedException {
+        if (call.pathAndQuery().contains("watch=")) {
+            throw new AssertionError("watches are not simulated");
+        }
+        ApiResponse whole = call(call);
+        var reply =
+                new ApiReply.Full(
+                        whole.status(),
+                        HttpHeaders.of("Content-Type", "application/jsonl"),
+                        whole.body());
+        return new LoopbackTransport((_, _) -> reply, User.of("client")).stream(call);
     }
 
     @Override

@@ -124,7 +124,8 @@ final class Undeletes implements Feature {
                         client.plan("secret", NAMESPACE, name(), 0),
                         new PrintWriter(Writer.nullWriter()),
                         Duration.ofMinutes(2),
-                        Undelete.RecreatedNamespace.REFUSE);
+                        // The simulated API stores no Namespaces, so none has a UID.
+                        Undelete.RecreatedNamespace.ALLOW);
         if (undelete.preview(ZoneOffset.UTC)) {
             undelete.run();
         } else {

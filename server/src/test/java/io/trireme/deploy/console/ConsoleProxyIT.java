@@ -149,6 +149,15 @@ final class ConsoleProxyIT {
     }
 
     @Test
+    void aReadOfTheHistoryPassesAServerThatHadStopped() throws Exception {
+        open(false);
+
+        first.close();
+
+        assertStatus(200, send("GET /trireme/v1/history", HOST));
+    }
+
+    @Test
     void aWatchEndsWhenItsServerGoesSilent() throws Exception {
         open(false);
 
