@@ -13,14 +13,16 @@ import java.util.Map;
 
 final class HistoryClientTest {
     /** A plan as release 0.4.0 sends it, with one of its steps. */
-    private static final String FIRST_PAGE =
-            """
+    private static String firstPage(int total) {
+        return """
             {"target":"t","revision":5,"time":"2026-03-01T14:30:07Z","notes":[],"total":%d,"left":[],"complete":true,
-             "steps":[{"resource":"secrets","namespace":"a","name":"s","path":"/s","object":{"type":"x"},"ownerPaths":{},"dataLost":false,"note":""}]}""";
+             "steps":[{"resource":"secrets","namespace":"a","name":"s","path":"/s","object":{"type":"x"},"ownerPaths":{},"dataLost":false,"note":""}]}"""
+                .formatted(total);
+    }
 
     private static HistoryClient clientOf(int total) {
         var server = new FakeLines();
-        server.write(FIRST_PAGE.formatted(total).getBytes(UTF_8));
+        server.write(firstPage(total).getBytes(UTF_8));
         return new HistoryClient(server);
     }
 
