@@ -21,6 +21,9 @@ public interface ContainerRuntime {
     /** The runtime's cgroup driver; empty before containerd 2.0, which does not report it. */
     Optional<Cri.CgroupDriver> findCgroupDriver() throws InterruptedException;
 
+    /** Whether containerd's configuration turns CDI off, as that of 1.7 does by default. */
+    boolean isCdiDisabled() throws InterruptedException;
+
     /** Creates and starts a sandbox, and returns its id. */
     String runSandbox(Cri.PodSandboxConfig config, String handler) throws InterruptedException;
 

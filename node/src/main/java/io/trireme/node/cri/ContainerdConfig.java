@@ -24,6 +24,10 @@ public record ContainerdConfig(JsonNode json) {
         return json.path("sandboxImage").stringValueOpt();
     }
 
+    boolean isCdiDisabled() {
+        return !json.path("enableCDI").asBoolean(true);
+    }
+
     /** Version 2 does not report the directory, so the usual one is assumed. */
     Optional<Path> findRegistryDirectory() {
         return json.path("registry")

@@ -286,6 +286,11 @@ public final class GrpcContainerRuntime implements ContainerRuntime, AutoCloseab
         return configuration().findRegistryDirectory();
     }
 
+    @Override
+    public boolean isCdiDisabled() throws InterruptedException {
+        return configuration().isCdiDisabled();
+    }
+
     public ContainerdConfig configuration() throws InterruptedException {
         var request = Cri.StatusRequest.newBuilder().setVerbose(true).build();
         String config = call(() -> reading().status(request)).getInfoOrDefault("config", "{}");

@@ -6,6 +6,7 @@ import io.trireme.node.cri.v1.Cri;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
@@ -22,6 +23,12 @@ class ContainerdConfigTest {
       "runc": {"options": null}, "crun": {"options": {"SystemdCgroup": true}}}}}""");
         assertEquals(Optional.of(Cri.CgroupDriver.SYSTEMD), config.findCgroupDriver());
         assertEquals(Optional.empty(), ContainerdConfig.parse("{}").findCgroupDriver());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"{\"enableCDI\":false}, true", "{\"enableCDI\":true}, false", "{}, false"})
+    void cdiIsOffOnlyIfTheConfigurationSaysSo(String config, boolean disabled) {
+        assertEquals(disabled, ContainerdConfig.parse(config).isCdiDisabled());
     }
 
     @ParameterizedTest

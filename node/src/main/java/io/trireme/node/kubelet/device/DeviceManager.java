@@ -126,7 +126,7 @@ public final class DeviceManager implements AutoCloseable {
             return Optional.of(
                     new Problem(
                             "UnsupportedField",
-                            "The pod cannot start: spec.resourceClaims needs containerd 1.7"));
+                            "The pod cannot start: spec.resourceClaims needs containerd 1.7 or later, with enable_cdi = true"));
         }
         try {
             allocator.allocate(pod);
@@ -149,7 +149,7 @@ public final class DeviceManager implements AutoCloseable {
             events.warning(
                     pod,
                     "UnsupportedField",
-                    "The CDI devices of device plugins are ignored: they need containerd 1.7");
+                    "The CDI devices of device plugins are ignored: they need containerd 1.7 or later, with enable_cdi = true");
         }
         return Optional.empty();
     }

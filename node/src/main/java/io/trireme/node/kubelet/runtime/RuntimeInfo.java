@@ -14,6 +14,7 @@ public record RuntimeInfo(
         String name,
         String version,
         boolean systemdCgroups,
+        boolean cdiDisabled,
         RuntimeFeatures features,
         List<Cri.RuntimeHandler> handlers) {
     public boolean supportsUserNamespaces(String handler) {
@@ -34,6 +35,6 @@ public record RuntimeInfo(
 
     /** CRI has no flag for CDI devices, and a runtime without them ignores the field. */
     public boolean supportsCdi() {
-        return !name.equals("containerd") || !version.matches("v?1\\.[0-6]\\..*");
+        return !cdiDisabled && !(name.equals("containerd") && version.matches("v?1\\.[0-6]\\..*"));
     }
 }

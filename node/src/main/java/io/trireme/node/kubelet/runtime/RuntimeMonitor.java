@@ -157,6 +157,7 @@ public final class RuntimeMonitor implements AutoCloseable {
                 version.getRuntimeName(),
                 version.getRuntimeVersion(),
                 runtime.findCgroupDriver().equals(Optional.of(Cri.CgroupDriver.SYSTEMD)),
+                runtime.isCdiDisabled(),
                 RuntimeFeatures.of(version, status),
                 status.getRuntimeHandlersList());
     }

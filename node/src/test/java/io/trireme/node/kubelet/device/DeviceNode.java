@@ -33,6 +33,7 @@ final class DeviceNode implements AutoCloseable {
     final EventLoopGroup loops = api.context.eventLoops();
     DeviceManager.Timeouts timeouts = DeviceManager.Timeouts.DEFAULT;
     String containerd = "2.1.0";
+    boolean cdiDisabled;
     DeviceManager devices;
 
     private final List<Pod> pods = new CopyOnWriteArrayList<>();
@@ -68,7 +69,9 @@ final class DeviceNode implements AutoCloseable {
     /** Returns the reason for which the pod waits, without its preamble, or an empty string. */
     String prepare(Pod pod) throws InterruptedException {
         return devices.prepare(
-                        pod, new RuntimeInfo("containerd", containerd, false, null, List.of()))
+                        pod,
+                        new RuntimeInfo(
+                                "containerd", containerd, false, cdiDisabled, null, List.of()))
                 .map(problem -> problem.message().split(": ", 2)[1])
                 .orElse("");
     }

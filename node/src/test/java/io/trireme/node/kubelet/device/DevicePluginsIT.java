@@ -210,7 +210,7 @@ final class DevicePluginsIT {
         assertEquals("test.io/gpu=a", config.getCdiDevices(0).getName());
         assertEquals(
                 List.of(
-                        "Warning UnsupportedField: The CDI devices of device plugins are ignored: they need containerd 1.7"),
+                        "Warning UnsupportedField: The CDI devices of device plugins are ignored: they need containerd 1.7 or later, with enable_cdi = true"),
                 node.api.events);
     }
 

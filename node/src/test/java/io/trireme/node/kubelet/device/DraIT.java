@@ -182,7 +182,14 @@ final class DraIT {
                 .setResourceClaimStatuses(List.of(new PodResourceClaimStatus("r", "c")));
         assertEquals("ResourceClaim c was not created for this pod", node.prepare(generated));
         node.containerd = "v1.6.20";
-        assertEquals("spec.resourceClaims needs containerd 1.7", node.prepare(pod("second", "c")));
+        assertEquals(
+                "spec.resourceClaims needs containerd 1.7 or later, with enable_cdi = true",
+                node.prepare(pod("second", "c")));
+        node.containerd = "v1.7.28";
+        node.cdiDisabled = true;
+        assertEquals(
+                "spec.resourceClaims needs containerd 1.7 or later, with enable_cdi = true",
+                node.prepare(pod("third", "c")));
         assertEquals(List.of(), driver.calls);
     }
 

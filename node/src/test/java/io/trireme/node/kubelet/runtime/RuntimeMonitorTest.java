@@ -24,6 +24,7 @@ final class RuntimeMonitorTest {
                         switch (method.getName()) {
                             case "version" -> Cri.VersionResponse.getDefaultInstance();
                             case "findCgroupDriver" -> Optional.empty();
+                            case "isCdiDisabled" -> false;
                             case "status" -> Cri.StatusResponse.getDefaultInstance();
                             default ->
                                     throw new CriException(

@@ -105,6 +105,7 @@ final class InMemoryRuntime {
                                             .addConditions(ready("NetworkReady")))
                             .build();
             case "findCgroupDriver" -> Optional.empty();
+            case "isCdiDisabled" -> false;
             case "findImage" -> Optional.of(Cri.Image.newBuilder().addRepoTags(id).build());
             case "images" -> List.of();
             case "sandboxes" ->
