@@ -87,6 +87,10 @@ public final class ImagePuller {
         return records;
     }
 
+    boolean isPresent(String image) throws InterruptedException {
+        return runtime.findImage(image).isPresent();
+    }
+
     /** The image, if the node has it and the pod may use it without asking the registry. */
     Optional<Cri.Image> findUsable(Pod pod, PodImages.Request wanted) throws InterruptedException {
         Optional<Cri.Image> present = runtime.findImage(wanted.image());

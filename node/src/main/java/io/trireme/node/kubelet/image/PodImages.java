@@ -107,7 +107,9 @@ public final class PodImages {
             String message =
                     "Container image \""
                             + image
-                            + "\" is not present with pull policy of Never, or the pod lacks its pull secret";
+                            + (puller.isPresent(image)
+                                    ? "\" needs the pod's own pull secret, which the pull policy Never cannot check"
+                                    : "\" is not present with pull policy of Never");
             events.warning(pod, "ErrImageNeverPull", message);
             return new ImageOutcome.Unavailable(
                     new Problem("ErrImageNeverPull", message), BACKOFF_MIN);

@@ -15,6 +15,8 @@ import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.pod.RuntimeLabels;
 import io.trireme.node.kubelet.reference.FakeNode;
+import io.trireme.node.task.Tasks;
+import io.trireme.node.task.Wakeup;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -168,6 +170,26 @@ final class PrivateImagesTest {
         assertThrows(CriException.class, () -> pull(stranger));
         assertFalse(mayUse(stranger));
         assertFalse(Files.readString(root.resolve("image-pulls.json")).contains("right"));
+    }
+
+    @Test
+    void pullPolicyNeverSaysWhetherTheImageOrTheSecretIsMissing() throws Exception {
+        var never = new PodImages.Request("c", NAME, "Never");
+        var sandbox = Cri.PodSandboxConfig.getDefaultInstance();
+        try (var tasks = new Tasks()) {
+            var pod = new PodImages(puller, node.context.events(), tasks, new Wakeup());
+            var _ = pod.ensure(stranger, never, sandbox);
+            pull(owner);
+            var _ = pod.ensure(stranger, never, sandbox);
+        }
+
+        String prefix = "Warning ErrImageNeverPull: Container image \"" + NAME + "\" ";
+        assertEquals(
+                List.of(
+                        prefix + "is not present with pull policy of Never",
+                        prefix
+                                + "needs the pod's own pull secret, which the pull policy Never cannot check"),
+                node.events);
     }
 
     @Test
