@@ -28,6 +28,15 @@ public final class NodeAgentNames {
     /** On a Node of an external cloud provider: the agent's addresses, separated by a comma. */
     public static final String PROVIDED_IP_ANNOTATION = "alpha.kubernetes.io/provided-node-ip";
 
+    /**
+     * On the EndpointSlice of the Service {@code kubernetes}: where servers listen, each as {@code
+     * ADDRESS/PORT}, separated by a comma. Agents let no Service take these.
+     */
+    public static final String SERVER_PORTS_ANNOTATION = "trireme.io/server-ports";
+
+    /** The only namespace whose Services may have the cluster DNS address. */
+    public static final String DNS_NAMESPACE = "kube-system";
+
     /** The domain of {@link #kubeletName}. It exists only in certificates, not in DNS. */
     public static final String KUBELET_DOMAIN = ".kubelet.trireme.internal";
 

@@ -15,7 +15,7 @@ public enum PodNetworkMode {
     /** The mode, unless that is {@link #ROUTES}. A node cannot set it. */
     public static final String ANNOTATION = "networking.trireme.io/pod-network";
 
-    /** With WireGuard: the ranges of all pods, separated by a comma. */
+    /** The ranges of all pods, separated by a comma. */
     public static final String CLUSTER_CIDR_ANNOTATION = "networking.trireme.io/cluster-cidr";
 
     /** The public key, which an agent publishes once its WireGuard device works. */

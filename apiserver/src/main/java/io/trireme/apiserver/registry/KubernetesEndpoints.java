@@ -1,5 +1,8 @@
 package io.trireme.apiserver.registry;
 
+import static io.trireme.api.names.NodeAgentNames.SERVER_PORTS_ANNOTATION;
+
+import io.trireme.api.kinds.Fields;
 import io.trireme.api.names.IpAddress;
 import io.trireme.apiserver.registry.object.ObjectMeta;
 import io.trireme.apiserver.registry.object.Resource;
@@ -15,6 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,6 +33,7 @@ import java.util.function.BiConsumer;
 final class KubernetesEndpoints implements Chore {
     private static final String NAMESPACE = "default";
     private static final String NAME = "kubernetes";
+    private static final int LISTENERS_MAX = 256;
 
     private final Store store;
     private final SystemObjects objects;
@@ -149,6 +154,24 @@ final class KubernetesEndpoints implements Chore {
             endpoint.putObject("conditions").put("ready", true);
         }
         slice.putArray("ports").add(port(servers));
+        addListeners(slice);
+    }
+
+    /**
+     * Adds this server's listeners and keeps the others, so that a server that is down stays
+     * protected. The oldest give way at the limit, and a running server adds its own again.
+     */
+    private void addListeners(ObjectNode slice) {
+        String present = Fields.text(slice, "metadata", "annotations", SERVER_PORTS_ANNOTATION);
+        var all = new LinkedHashSet<>(List.of(present.split(",")));
+        if (all.addAll(config.endpoint().listeners())) {
+            all.remove("");
+            while (all.size() > LISTENERS_MAX) {
+                all.removeFirst();
+            }
+            Fields.child(ObjectMeta.of(slice), "annotations")
+                    .put(SERVER_PORTS_ANNOTATION, String.join(",", all));
+        }
     }
 
     private static void fillEndpoints(ObjectNode endpoints, List<ServerLease.Live> servers) {

@@ -12,6 +12,7 @@ import io.trireme.apiserver.upstream.ClientIdentity;
 import io.trireme.apiserver.upstream.UpstreamConfig;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -74,11 +75,18 @@ public record RegistryConfig(
      *     range for Services; empty: it is none of the endpoints
      * @param port the same on all servers
      * @param identity what its Lease says; empty: it has none
+     * @param listeners the addresses and ports that no Service may take, each as {@code
+     *     ADDRESS/PORT}
      */
-    public record Endpoint(Optional<String> address, int port, Optional<Identity> identity) {
+    public record Endpoint(
+            Optional<String> address,
+            int port,
+            Optional<Identity> identity,
+            List<String> listeners) {
         public Endpoint {
             requireNonNull(address, "address");
             requireNonNull(identity, "identity");
+            listeners = List.copyOf(listeners);
         }
     }
 
@@ -123,7 +131,7 @@ public record RegistryConfig(
     public static RegistryConfig defaults() {
         return new RegistryConfig(
                 new ServiceNetwork("10.0.0.0/24", 30000, 32767),
-                new Endpoint(Optional.empty(), 6443, Optional.empty()),
+                new Endpoint(Optional.empty(), 6443, Optional.empty(), List.of()),
                 new OtherServers(
                         UpstreamConfig.defaults(),
                         KubeletConfig.defaults(),
@@ -149,11 +157,21 @@ public record RegistryConfig(
     }
 
     public RegistryConfig withAdvertised(Optional<String> address, int port) {
-        return with(new Endpoint(address, port, endpoint.identity()));
+        return with(new Endpoint(address, port, endpoint.identity(), endpoint.listeners()));
     }
 
     public RegistryConfig withIdentity(Identity identity) {
-        return with(new Endpoint(endpoint.address(), endpoint.port(), Optional.of(identity)));
+        return with(
+                new Endpoint(
+                        endpoint.address(),
+                        endpoint.port(),
+                        Optional.of(identity),
+                        endpoint.listeners()));
+    }
+
+    public RegistryConfig withListeners(List<String> listeners) {
+        return with(
+                new Endpoint(endpoint.address(), endpoint.port(), endpoint.identity(), listeners));
     }
 
     private RegistryConfig with(Endpoint changed) {

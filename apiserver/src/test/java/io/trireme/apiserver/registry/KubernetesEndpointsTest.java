@@ -89,6 +89,24 @@ final class KubernetesEndpointsTest {
     }
 
     @Test
+    void sliceKeepsTheListenersOfEveryServer() throws Exception {
+        for (String address : List.of(A, B)) {
+            var server =
+                    server(
+                            RegistryConfig.defaults()
+                                    .withAdvertised(Optional.of(address), 6443)
+                                    .withListeners(List.of(address + "/2380", C + "/6443")));
+            var _ = server.api.advertise();
+            round(server);
+        }
+        round(opened.getFirst());
+
+        assertEquals(
+                "192.0.2.1/2380,192.0.2.10/6443,192.0.2.2/2380",
+                opened.getLast().get(SLICE).text("/metadata/annotations/trireme.io~1server-ports"));
+    }
+
+    @Test
     void everyLiveServerIsAnEndpointInBothForms() throws InterruptedException {
         var a = advertised(A);
         advertised(C);

@@ -128,7 +128,37 @@ final class ServiceAllocationTest {
             assertNotEquals("10.0.0.10", created.text("/spec/clusterIP"));
         }
         assertEquals(422, create(server, "full", "").status());
-        assertEquals(201, create(server, "kube-dns", ",\"clusterIP\":\"10.0.0.10\"").status());
+        String kubeDns =
+                """
+                {"metadata":{"name":"kube-dns"},"spec":{"ports":[{"port":53}],"clusterIP":"10.0.0.10"}}""";
+        assertEquals(
+                201,
+                server.call("POST", "/api/v1/namespaces/kube-system/services", kubeDns).status());
+    }
+
+    @Test
+    void clusterDnsAddressIsRejectedOutsideKubeSystem() throws Exception {
+        var server = open("10.0.0.0/24");
+
+        var clusterIp = create(server, "a", ",\"clusterIP\":\"10.0.0.10\"");
+        var externalIp = create(server, "b", ",\"externalIPs\":[\"10.0.0.10\"]");
+
+        assertEquals(422, clusterIp.status());
+        assertEquals("spec.clusterIPs", clusterIp.text("/details/causes/0/field"));
+        assertEquals(422, externalIp.status());
+        assertEquals("spec.externalIPs", externalIp.text("/details/causes/0/field"));
+        assertTrue(externalIp.body().contains("10.0.0.10 is the address of the cluster DNS"));
+    }
+
+    @Test
+    void serviceThatHasTheClusterDnsAddressStaysWritable() throws Exception {
+        var before = open("10.1.0.0/24");
+        var created = create(before, "old", ",\"externalIPs\":[\"10.0.0.10\"]");
+        assertEquals(201, created.status());
+        var server = open("10.0.0.0/24");
+        String changed = created.body().replace("\"port\":80", "\"port\":81");
+
+        assertEquals(200, server.call("PUT", SERVICES + "/old", changed).status());
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.trireme.client.testing.FakeApiServer;
 import io.trireme.node.NodeContext;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.Links;
+import io.trireme.node.proxy.ProxyConfig;
 import io.trireme.node.proxy.ProxyPorts;
 import io.trireme.node.proxy.ServiceProxy;
 
@@ -35,6 +36,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 
 /**
@@ -179,7 +181,9 @@ public final class ProxySpeed {
                             InstantSource.system(),
                             new Random(),
                             metrics);
-            try (var _ = ServiceProxy.open(context, ProxyPorts.NONE)) {
+            var dns = InetAddress.ofLiteral("10.96.0.10");
+            var config = new ProxyConfig(ProxyPorts.NONE, Set.of(), dns, false, true);
+            try (var _ = ServiceProxy.open(context, config)) {
                 return measure("Trireme", changes);
             }
         }

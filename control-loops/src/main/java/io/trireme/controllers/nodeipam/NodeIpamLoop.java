@@ -155,7 +155,9 @@ public final class NodeIpamLoop {
 
     private Node assign(ObjectKey node, List<String> ranges) throws InterruptedException {
         Map<String, Object> spec = Map.of("podCIDR", ranges.getFirst(), "podCIDRs", ranges);
-        return stock.write(() -> nodes.patch(node, PatchType.MERGE, Map.of("spec", spec)));
+        var patch =
+                Map.of("metadata", Map.of("annotations", network.rangeAnnotations()), "spec", spec);
+        return stock.write(() -> nodes.patch(node, PatchType.MERGE, patch));
     }
 
     private boolean isWaiting(ObjectKey key) {

@@ -20,33 +20,41 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The rules by which Nodes learn the setting {@code pod-network}. A node gets its pod range only
- * afterwards, so its first pod already has the right network.
+ * The rules by which Nodes learn the settings {@code pod-network} and {@code cluster-cidr}. A node
+ * gets its pod range only afterwards, so its first pod already has the right network.
  */
 record PodNetworkPlan(PodNetworkMode mode, ClusterCidrs cidrs) {
     /** A merge patch. It never takes WireGuard away, since one server's file may lack the key. */
     Optional<Map<String, Object>> findPatch(Node node) {
-        if (isHollow(node) || conflictsWith(node) || (mode == ROUTES && modeOf(node) == ROUTES)) {
+        if (isHollow(node) || conflictsWith(node)) {
             return Optional.empty();
         }
         var annotations = new TreeMap<String, String>();
         var labels = new TreeMap<String, String>();
-        annotations.put(ANNOTATION, mode == ROUTES ? null : mode.text());
-        switch (mode) {
-            case ROUTES -> labels.put(TUNNEL_LABEL, null);
-            case VXLAN -> labels.put(TUNNEL_LABEL, TUNNEL_ALWAYS);
-            case WIREGUARD ->
-                    annotations.put(
-                            CLUSTER_CIDR_ANNOTATION,
-                            cidrs.blocks().stream()
-                                    .map(block -> ClusterCidrs.text(block.range()))
-                                    .collect(joining(",")));
+        // Only WireGuard needs it before the node's range, with which it is otherwise written.
+        if (mode == WIREGUARD || !PodCidrPlan.of(node).isEmpty()) {
+            annotations.putAll(rangeAnnotations());
+        }
+        if (mode != ROUTES || modeOf(node) != ROUTES) {
+            annotations.put(ANNOTATION, mode == ROUTES ? null : mode.text());
+            if (mode != WIREGUARD) {
+                labels.put(TUNNEL_LABEL, mode == ROUTES ? null : TUNNEL_ALWAYS);
+            }
         }
         return has(node.getMetadata().getAnnotations(), annotations)
                         && has(node.getMetadata().getLabels(), labels)
                 ? Optional.empty()
                 : Optional.of(
                         Map.of("metadata", Map.of("annotations", annotations, "labels", labels)));
+    }
+
+    /** A service proxy beside another CNI plugin needs the cluster's ranges in every mode. */
+    Map<String, String> rangeAnnotations() {
+        return Map.of(
+                CLUSTER_CIDR_ANNOTATION,
+                cidrs.blocks().stream()
+                        .map(block -> ClusterCidrs.text(block.range()))
+                        .collect(joining(",")));
     }
 
     /** Whether a node lacks its range and may get it now. */

@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.NodeSpecBuilder;
 import io.trireme.api.names.PodNetworkMode;
 
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,24 @@ final class PodNetworkPlanTest {
 
         node.getMetadata().getAnnotations().put(KEY_ANNOTATION, "key");
         assertTrue(plan(WIREGUARD).awaitsRange(node));
+    }
+
+    @Test
+    void nodeWithARangeLearnsTheClustersAndKeepsAnOperatorsTunnelLabel() {
+        node.getMetadata().setLabels(Map.of(TUNNEL_LABEL, "always"));
+        node.setSpec(
+                new NodeSpecBuilder()
+                        .withPodCIDR("10.244.1.0/24")
+                        .withPodCIDRs("10.244.1.0/24")
+                        .build());
+        var annotations = Map.of(CLUSTER_CIDR_ANNOTATION, "10.244.0.0/16");
+
+        assertEquals(
+                Map.of("metadata", Map.of("annotations", annotations, "labels", Map.of())),
+                plan(ROUTES).findPatch(node).orElseThrow());
+
+        node.getMetadata().setAnnotations(annotations);
+        assertEquals(Optional.empty(), plan(ROUTES).findPatch(node));
     }
 
     @Test

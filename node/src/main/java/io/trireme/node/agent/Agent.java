@@ -49,6 +49,7 @@ import io.trireme.node.network.PodRangeGate;
 import io.trireme.node.network.SourceGuard;
 import io.trireme.node.offline.OfflineStart;
 import io.trireme.node.policy.PolicyEnforcer;
+import io.trireme.node.proxy.ProxyConfig;
 import io.trireme.node.proxy.ServiceProxy;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.HealthTracker;
@@ -208,7 +209,7 @@ public final class Agent implements AutoCloseable {
             networkParts.add(network.health());
         }
         if (config.runs(AgentConfig.Part.PROXY)) {
-            var proxy = add(ServiceProxy.open(node, config.proxyPorts()));
+            var proxy = add(ServiceProxy.open(node, proxyConfig(clusterDns)));
             proxy.watch(kernel);
             networkParts.add(proxy.health());
             suspectListeners.add(proxy::avoidNodes);
@@ -246,6 +247,21 @@ public final class Agent implements AutoCloseable {
                 .addKeyValue("clusterDns", clusterDns.getHostAddress())
                 .addKeyValue("disabled", new TreeSet<>(config.disabled()))
                 .log("agent started");
+    }
+
+    private ProxyConfig proxyConfig(InetAddress clusterDns) {
+        var agentPorts = new TreeSet<>(PodNetwork.TUNNEL_PORTS);
+        agentPorts.addAll(
+                List.of(
+                        config.kubelet().port(),
+                        config.proxyPorts().health(),
+                        ClusterDns.PEER_PORT));
+        return new ProxyConfig(
+                config.proxyPorts(),
+                agentPorts,
+                clusterDns,
+                config.runs(AgentConfig.Part.DNS),
+                config.runs(AgentConfig.Part.NETWORK));
     }
 
     private void guardMetadata() throws IOException, InterruptedException {

@@ -46,6 +46,10 @@ public final class PodNetwork implements AutoCloseable {
     /** The bridge to which all pods of a node are attached. */
     public static final String BRIDGE = NetworkPlan.BRIDGE;
 
+    /** The UDP ports of the tunnels between nodes. */
+    public static final List<Integer> TUNNEL_PORTS =
+            List.of(Devices.VXLAN_PORT, WireGuardPlan.PORT);
+
     private static final Logger log = LoggerFactory.getLogger(PodNetwork.class);
     private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(30);
     private static final Duration SYNC_POLL_INTERVAL = Duration.ofMillis(200);

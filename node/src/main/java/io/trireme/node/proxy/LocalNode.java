@@ -13,13 +13,16 @@ import java.util.Map;
  * The facts about this node that the rules depend on.
  *
  * @param zone empty if the node has no zone label
+ * @param podRanges hold the node's pods. Another CNI plugin may use all of the cluster's ranges
  */
 record LocalNode(String name, String zone, List<IpPrefix> podRanges) {
-    static LocalNode of(Node node) {
+    static LocalNode of(Node node, ProxyConfig config) {
+        var network = NodeNetwork.of(node);
+        List<IpPrefix> cluster = network.encryption().clusterRanges();
         Map<String, String> labels = requireNonNullElse(node.getMetadata().getLabels(), Map.of());
         return new LocalNode(
                 node.getMetadata().getName(),
                 labels.getOrDefault("topology.kubernetes.io/zone", ""),
-                NodeNetwork.of(node).podRanges());
+                config.runsPodNetwork() || cluster.isEmpty() ? network.podRanges() : cluster);
     }
 }

@@ -5,6 +5,7 @@ import com.google.common.collect.Sets;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceSpec;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.trireme.client.ObjectKey;
@@ -13,6 +14,7 @@ import io.trireme.client.informer.Informer;
 import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
 import io.trireme.node.linux.IpPrefix;
+import io.trireme.node.network.NodeNetwork;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
@@ -45,8 +48,13 @@ final class ServiceChanges {
     private static final String SCALE_DOWN_TAINT = "ToBeDeletedByClusterAutoscaler";
     private static final String TRIGGER_TIME = "endpoints.kubernetes.io/last-change-trigger-time";
     private static final String BY_SERVICE = "proxy-service";
+    private static final String BY_ADDRESS = "proxy-address";
+    private static final ObjectKey API_SERVERS = new ObjectKey("default", "kubernetes");
 
     private final String nodeName;
+    private final NodeContext context;
+    private final ProxyConfig config;
+    private final Informer<Node> peers;
     private final Informer<Service> services;
     private final Informer<EndpointSlice> slices;
     private final Informer<Node> nodes;
@@ -54,6 +62,11 @@ final class ServiceChanges {
     private final Map<ObjectKey, Instant> triggerTimes = new ConcurrentHashMap<>();
     private final Semaphore wakeUp = new Semaphore(0);
     private volatile Set<String> suspects = Set.of();
+
+    private final AtomicBoolean nodeAddressesChanged = new AtomicBoolean();
+
+    /** The servers' listeners that the plans leave alone. Used by the proxy's thread only. */
+    private Set<ReservedFrontends.Listener> servers = Set.of();
 
     /** The suspects that the plans avoid. Used by the proxy's thread only. */
     private Set<String> avoided = Set.of();
@@ -68,7 +81,10 @@ final class ServiceChanges {
             List<Instant> triggerTimes,
             Set<InetAddress> lost) {}
 
-    ServiceChanges(NodeContext context) {
+    ServiceChanges(NodeContext context, ProxyConfig config) {
+        this.context = context;
+        this.config = config;
+        peers = context.informer(AgentWatch.PEERS);
         nodeName = context.nodeName();
         services = context.informer(AgentWatch.SERVICES);
         slices = context.informer(AgentWatch.ENDPOINT_SLICES);
@@ -92,10 +108,19 @@ final class ServiceChanges {
                             serviceOf(slice).ifPresent(changed::add);
                         }));
         nodes.addHandler(handler((_, _) -> {}));
+        peers.addIndex(BY_ADDRESS, ServiceChanges::addresses);
+        peers.addHandler(
+                handler(
+                        (before, node) -> {
+                            if (!before.map(ServiceChanges::addresses)
+                                    .equals(Optional.of(addresses(node)))) {
+                                nodeAddressesChanged.set(true);
+                            }
+                        }));
     }
 
     boolean hasSynced() {
-        return services.hasSynced() && slices.hasSynced() && nodes.hasSynced();
+        return services.hasSynced() && slices.hasSynced() && nodes.hasSynced() && peers.hasSynced();
     }
 
     /** Waits until an object has changed since the last call, or the time is over. */
@@ -118,7 +143,8 @@ final class ServiceChanges {
 
     /** Empty while the Node does not exist. */
     Optional<LocalNode> findLocalNode() {
-        return nodes.find(ObjectKey.clusterScoped(nodeName)).map(LocalNode::of);
+        return nodes.find(ObjectKey.clusterScoped(nodeName))
+                .map(node -> LocalNode.of(node, config));
     }
 
     /** Whether load balancers should send new connections to this node. Any thread may call it. */
@@ -143,6 +169,7 @@ final class ServiceChanges {
     Batch takeChanged(LocalNode node) {
         var batch = new Batch(new TreeMap<>(), new ArrayList<>(), new HashSet<>());
         followSuspects(batch.lost());
+        followReserved();
         for (ObjectKey key : List.copyOf(changed)) {
             // The key is removed before the cache is read, so a later change is not missed.
             changed.remove(key);
@@ -173,17 +200,69 @@ final class ServiceChanges {
         }
     }
 
+    /** Marks the Services with an external address if other addresses have become reserved. */
+    private void followReserved() {
+        var current = slices.find(API_SERVERS).map(ReservedFrontends::serversIn).orElse(servers);
+        if (nodeAddressesChanged.getAndSet(false) || !current.equals(servers)) {
+            servers = current;
+            services.list().stream()
+                    .filter(ServiceChanges::hasExternalAddress)
+                    .forEach(service -> changed.add(ObjectKey.of(service)));
+        }
+    }
+
+    private static boolean hasExternalAddress(Service service) {
+        ServiceSpec spec = service.getSpec();
+        return spec != null
+                && ("LoadBalancer".equals(spec.getType())
+                        || !PortEndpoints.orEmpty(spec.getExternalIPs()).isEmpty());
+    }
+
+    private static List<String> addresses(Node node) {
+        return NodeNetwork.of(node).addresses().stream().map(InetAddress::getHostAddress).toList();
+    }
+
+    private ServicePlan withoutReserved(Service service, ServicePlan plan) {
+        var reserved =
+                new ReservedFrontends(
+                        config,
+                        servers,
+                        address -> !peers.byIndex(BY_ADDRESS, address.getHostAddress()).isEmpty());
+        String namespace = service.getMetadata().getNamespace();
+        List<FrontendPlan> taken =
+                plan.frontends().stream()
+                        .filter(
+                                one ->
+                                        reserved.contains(
+                                                namespace, one.frontend(), one.clusterIp()))
+                        .toList();
+        for (FrontendPlan one : taken) {
+            // Only the address's own node reports it, or a large cluster would flood the API.
+            if (one.frontend().address().filter(context.nodeAddresses()::contains).isPresent()) {
+                context.events()
+                        .warning(
+                                service,
+                                "ReservedPort",
+                                one.frontend() + " is ignored, because the cluster itself uses it");
+            }
+        }
+        return taken.isEmpty() ? plan : plan.without(taken);
+    }
+
     private ServicePlan plan(ObjectKey key, LocalNode node) {
         try {
             ServicePlan plan =
                     services.find(key)
                             .map(
                                     service ->
-                                            ServicePlan.of(
+                                            withoutReserved(
                                                     service,
-                                                    slices.byIndex(BY_SERVICE, key.toString()),
-                                                    node,
-                                                    avoided))
+                                                    ServicePlan.of(
+                                                            service,
+                                                            slices.byIndex(
+                                                                    BY_SERVICE, key.toString()),
+                                                            node,
+                                                            avoided)))
                             .orElse(ServicePlan.NONE);
             if (!plan.problems().isEmpty()) {
                 log.atWarn()

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The frontends of one Service on this node. Invalid parts are left out and listed as problems.
@@ -66,6 +67,17 @@ record ServicePlan(
         }
         boolean all = requireNonNullElse(spec.getPublishNotReadyAddresses(), false);
         return new Planner(service, slices, node, all ? Set.of() : suspects).plan();
+    }
+
+    /** The plan without some frontends, which become problems. */
+    ServicePlan without(List<FrontendPlan> reserved) {
+        return new ServicePlan(
+                frontends.stream().filter(plan -> !reserved.contains(plan)).toList(),
+                healthCheck,
+                Stream.concat(
+                                problems.stream(),
+                                reserved.stream().map(plan -> plan.frontend() + " is reserved"))
+                        .toList());
     }
 
     static boolean isPort(Integer port) {

@@ -68,17 +68,18 @@ public final class ServiceProxy implements AutoCloseable {
             NodeContext context,
             Commands commands,
             InetAddress healthCheckAddress,
-            ProxyPorts ports,
+            ProxyConfig config,
             Duration checkInterval) {
         this.nftables = new Nftables(commands);
         this.checkInterval = checkInterval;
         this.metrics = new ProxyMetrics(context.metrics(), context.clock());
-        this.changes = new ServiceChanges(context);
+        this.changes = new ServiceChanges(context, config);
         this.conntrack = new ConntrackCleaner(commands, metrics);
         this.healthChecks =
                 new HealthCheckServers(context.eventLoops(), healthCheckAddress, this::isHealthy);
         this.healthServer =
-                new ProxyHealthServer(context, healthCheckAddress, ports, this::healthState);
+                new ProxyHealthServer(
+                        context, healthCheckAddress, config.ports(), this::healthState);
         this.sysctls =
                 new Sysctls(
                         commands,
@@ -94,12 +95,12 @@ public final class ServiceProxy implements AutoCloseable {
     }
 
     /** Starts the proxy in this process's network namespace, and returns at once. */
-    public static ServiceProxy open(NodeContext context, ProxyPorts ports) {
+    public static ServiceProxy open(NodeContext context, ProxyConfig config) {
         return open(
                 context,
                 new Commands(),
                 new InetSocketAddress(0).getAddress(),
-                ports,
+                config,
                 CHECK_INTERVAL);
     }
 
@@ -107,9 +108,9 @@ public final class ServiceProxy implements AutoCloseable {
             NodeContext context,
             Commands commands,
             InetAddress healthCheckAddress,
-            ProxyPorts ports,
+            ProxyConfig config,
             Duration checkInterval) {
-        var proxy = new ServiceProxy(context, commands, healthCheckAddress, ports, checkInterval);
+        var proxy = new ServiceProxy(context, commands, healthCheckAddress, config, checkInterval);
         proxy.changes.subscribe(proxy.metrics);
         proxy.threads.forEach(RestartingThread::start);
         return proxy;

@@ -136,13 +136,17 @@ public final class TestCluster implements AutoCloseable {
 
     /** A context with informers of its own, as a newly started agent has. */
     public NodeContext context(TestHost node) {
+        return context(node, node.name());
+    }
+
+    public NodeContext context(TestHost node, String nodeName) {
         var client = new ApiClient(api);
         var metrics = new MetricRegistry();
         var shared = new SharedInformers(client, new Random(), metrics);
         informers.add(shared);
         shared.start();
         return new NodeContext(
-                node.name(),
+                nodeName,
                 InetAddress.ofLiteral(node.ipv4()),
                 client,
                 shared,

@@ -54,6 +54,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -202,7 +203,7 @@ final class ServiceProxyIT {
                         cluster.context(node2),
                         node2.namespace().commands(),
                         loopback,
-                        new ProxyPorts(port, 0),
+                        TestProxy.config(new ProxyPorts(port, 0)),
                         Duration.ofMillis(200))) {
             try (occupant) {
                 eventually().until(proxy::isForwarding);
@@ -232,7 +233,7 @@ final class ServiceProxyIT {
                         cluster.context(cluster.node(2)),
                         new Commands(List.of("false")),
                         loopback,
-                        new ProxyPorts(0, port),
+                        TestProxy.config(new ProxyPorts(0, port)),
                         NEVER)) {
             eventually().until(() -> get(port, "/proxyMode").endsWith("\r\n\r\nnftables"));
             assertTrue(get(port, "/healthz").startsWith("HTTP/1.1 503 "));
@@ -585,6 +586,69 @@ final class ServiceProxyIT {
         }
     }
 
+    @Test
+    void serviceLosesAnExternalIpOnceAServerOrNodeListensThere() throws Exception {
+        Service taker = service("taker", "10.96.9.1");
+        taker.getSpec().setExternalIPs(List.of(outside.ipv4()));
+        taker.getSpec().getPorts().getFirst().setPort(TestHost.PORT);
+        taker.getSpec().getPorts().getLast().setPort(10250);
+        create(taker, ready(near.ipv4(), "node1"));
+        assertEquals("near", client.tcp(outside.ipv4(), TestHost.PORT).server());
+        assertTrue(table(node1).contains(outside.ipv4() + " . udp . 10250"));
+
+        EndpointSlice servers = slice("kubernetes", "IPv4");
+        servers.getMetadata().setName("kubernetes");
+        servers.getMetadata()
+                .setAnnotations(
+                        Map.of("trireme.io/server-ports", outside.ipv4() + "/" + TestHost.PORT));
+        servers = cluster.api().add(servers);
+        eventually()
+                .until(() -> client.tcp(outside.ipv4(), TestHost.PORT).server().equals("outside"));
+        Node node = cluster.api().add(TestCluster.nodeObject("new", List.of(), outside.ipv4()));
+        eventually().until(() -> !table(node1).contains(outside.ipv4() + " . udp . 10250"));
+
+        assertEquals("near", client.tcp("10.96.9.1", TestHost.PORT).server());
+        api.resource(Service.class).delete(api.resource(Service.class).require("default", "taker"));
+        api.resource(Node.class).delete(node);
+        api.resource(EndpointSlice.class).delete(servers);
+        awaitProgrammed();
+    }
+
+    @Test
+    void withAnotherCniPluginAnyAddressOfTheClustersRangeIsAPod() throws Exception {
+        TestHost node = cluster.node(2);
+        TestHost pod = cluster.pod("foreign", node);
+        create(service("source", "10.96.9.2"), ready(near.ipv4(), "node1"));
+        // For the proxy, the pod is outside its Node's range, as with Calico's own IPAM.
+        Node other = TestCluster.nodeObject("other", List.of("10.244.200.0/24"));
+        other.getMetadata()
+                .setAnnotations(Map.of("networking.trireme.io/cluster-cidr", "10.244.0.0/16"));
+        other = cluster.api().add(other);
+        NodeContext context = cluster.context(node, "other");
+        var config =
+                new ProxyConfig(
+                        ProxyPorts.NONE,
+                        Set.of(),
+                        InetAddress.ofLiteral("10.96.0.10"),
+                        true,
+                        false);
+
+        try (var _ =
+                ServiceProxy.open(
+                        context,
+                        node.namespace().commands(),
+                        InetAddress.getLoopbackAddress(),
+                        config,
+                        NEVER)) {
+            eventually().until(() -> table(node).contains("10.96.9.2"));
+
+            assertEquals(new Reply(near, pod.ipv4()), pod.tcp("10.96.9.2", 80));
+        } finally {
+            api.resource(Node.class).delete(other);
+            node.namespace().run("nft", "delete table " + BaseRules.TABLE);
+        }
+    }
+
     /** A proxy on node 2 whose programs fail if their input contains a text. */
     private static ServiceProxy openRejecting(String text) {
         TestHost node = cluster.node(2);
@@ -601,7 +665,7 @@ final class ServiceProxyIT {
                                 filter,
                                 text)),
                 InetAddress.getLoopbackAddress(),
-                ProxyPorts.NONE,
+                TestProxy.config(ProxyPorts.NONE),
                 NEVER);
     }
 
@@ -612,7 +676,7 @@ final class ServiceProxyIT {
                         context,
                         node.namespace().commands(),
                         InetAddress.getLoopbackAddress(),
-                        ProxyPorts.NONE,
+                        TestProxy.config(ProxyPorts.NONE),
                         checkInterval),
                 context);
     }

@@ -454,6 +454,7 @@ public final class Server implements AutoCloseable {
         return RegistryConfig.defaults()
                 .withServiceCidr(config.serviceCidr())
                 .withAdvertised(address, advertise.port())
+                .withListeners(ServerListeners.of(config, address))
                 .withIdentity(
                         new RegistryConfig.Identity(
                                 config.name(), HostName.find(), advertise.toString()))

@@ -22,6 +22,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Gives Services their cluster addresses, one of each of their families. An address is free if
@@ -29,7 +32,6 @@ import java.util.TreeSet;
  */
 final class ClusterAddresses {
     private static final String NONE = "None";
-    private static final String FIELD = "spec.clusterIPs";
 
     private final Claims claims;
     private final ServiceRanges ranges;
@@ -49,6 +51,7 @@ final class ClusterAddresses {
     Attached of(Optional<ObjectNode> before, Optional<ObjectNode> after) {
         var had = before.map(ClusterAddresses::addresses).orElse(new TreeSet<>());
         var conditions = new ArrayList<Compare>();
+        after.ifPresent(service -> requireNoDnsAddress(service, before));
         after.ifPresent(service -> fill(service, before, had, conditions));
         var has = after.map(ClusterAddresses::addresses).orElse(new TreeSet<>());
         var owner = after.or(() -> before).orElseThrow();
@@ -125,14 +128,43 @@ final class ClusterAddresses {
         return asked;
     }
 
+    /** Node agents serve DNS there without a Service. */
+    private Optional<String> findClusterDns() {
+        return NodeAgentNames.findClusterDns(ranges.configured().getFirst().range())
+                .map(IpAddress::canonical);
+    }
+
+    /** A Service that already has the address stays writable. */
+    private void requireNoDnsAddress(ObjectNode service, Optional<ObjectNode> before) {
+        Optional<String> dns = findClusterDns();
+        if (dns.isEmpty() || ObjectMeta.namespace(service).equals(NodeAgentNames.DNS_NAMESPACE)) {
+            return;
+        }
+        String why =
+                "%s is the address of the cluster DNS, which only a Service in %s may use"
+                        .formatted(dns.get(), NodeAgentNames.DNS_NAMESPACE);
+        Predicate<Function<ObjectNode, Set<String>>> gains =
+                field ->
+                        field.apply(service).contains(dns.get())
+                                && !before.map(field).orElse(Set.of()).contains(dns.get());
+        if (gains.test(ClusterAddresses::addresses)) {
+            throw invalid(service, why);
+        }
+        if (gains.test(ClusterAddresses::externalIps)) {
+            throw invalid(service, "externalIPs", why);
+        }
+    }
+
+    private static Set<String> externalIps(ObjectNode service) {
+        return Fields.strings(service, "spec", "externalIPs").stream()
+                .flatMap(text -> IpAddress.find(text).stream())
+                .map(IpAddress::canonical)
+                .collect(Collectors.toSet());
+    }
+
     private String choose(
             ObjectNode service, String family, List<String> own, List<Compare> conditions) {
-        // Node agents serve DNS there without a Service. A Service can still ask for the address.
-        var clusterDns =
-                NodeAgentNames.findClusterDns(ranges.configured().getFirst().range())
-                        .map(IpAddress::canonical)
-                        .stream()
-                        .toList();
+        var clusterDns = findClusterDns().stream().toList();
         for (var range : ranges.ready()) {
             if (!range.family().equals(family)) {
                 continue;
@@ -184,12 +216,16 @@ final class ClusterAddresses {
     }
 
     private static ApiStatusException invalid(ObjectNode service, String why) {
-        var addresses = service.path("spec").path("clusterIPs");
+        return invalid(service, "clusterIPs", why);
+    }
+
+    private static ApiStatusException invalid(ObjectNode service, String field, String why) {
+        var addresses = service.path("spec").path(field);
         String shown = addresses.isEmpty() ? "null" : addresses.toString();
         return Failures.invalid(
                 "",
                 "Service",
                 ObjectMeta.name(service),
-                List.of(FieldError.invalid(FIELD, shown, why)));
+                List.of(FieldError.invalid("spec." + field, shown, why)));
     }
 }
