@@ -22,6 +22,10 @@ final class EmptyMachines implements AutoCloseable {
     private static final String ENTER_CGROUP =
             "while read -r d; do echo $$ >\"$d/$1/system/cgroup.procs\"; done <\"$0\"; shift; exec \"$@\"";
 
+    /** An installed agent links /opt/cni/bin, which must not reach the host. */
+    private static final String OWN_OPT =
+            "cd /run/trireme && mkdir -p opt opt-work && mount -t overlay -o lowerdir=/opt,upperdir=$PWD/opt,workdir=$PWD/opt-work overlay /opt";
+
     /** Creates the runtime's own archive, which a tarball has too. */
     private static final String ARCHIVE_JDK =
             "\"$0/runtime/bin/java\" -Xshare:dump -XX:+UseCompactObjectHeaders";
@@ -54,6 +58,7 @@ final class EmptyMachines implements AutoCloseable {
             machines.unpack();
             machines.start();
             for (String name : NAMES) {
+                machines.on(name).output("sh", "-c", OWN_OPT);
                 machines.hide(name, Path.of(System.getProperty("java.home")));
                 machines.hide(name, CHECKOUT);
             }

@@ -2,6 +2,7 @@ package io.trireme.chaos.nodes;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -41,7 +42,7 @@ final class InstallIT {
             find /etc/trireme /var/lib/trireme* /var/log/trireme /run/trireme-*.pid /etc/cni/net.d/* -maxdepth 0 2>/dev/null
             cat /proc/[0-9]*/comm 2>/dev/null | grep -E 'java|httpd'
             ctr --namespace k8s.io containers list --quiet
-            { nft list tables; ip link; %s; } | grep -E 'trireme(0|-vxlan|-network|-proxy|-dns|-agent)'
+            { nft list tables; ip link; %s; } | grep -E 'trireme(0|-vxlan|-network|-metadata|-sources|-proxy|-dns|-agent)'
             ip route show table all proto 116
             ip address show dev lo | grep 10.96
             true
@@ -106,6 +107,39 @@ final class InstallIT {
                         .count());
         String status = succeed(FIRST, "trireme status --timeout=60s");
         EmptyMachines.NAMES.forEach(name -> assertTrue(status.contains(name), status));
+    }
+
+    @Test
+    @Order(1)
+    void containerdFindsWhatIsInstalledIntoTheUsualCniDirectory() throws Exception {
+        succeed(
+                FIRST,
+                "test /opt/cni/bin -ef \"$(grep -o 'bin_dir = \"[^\"]*' /run/trireme/cluster/node-1/containerd.toml | cut -d'\"' -f2)\"");
+    }
+
+    @Test
+    @Order(1)
+    void serviceCannotTakeAServersOrANodesPorts() throws Exception {
+        String address =
+                succeed(
+                        FIRST,
+                        "kubectl get node node-1 -o jsonpath='{.status.addresses[0].address}'");
+        succeed(
+                FIRST,
+                """
+                echo '{apiVersion: v1, kind: Service, metadata: {name: taker}, spec: {externalIPs: [%s],
+                  ports: [{name: a, port: 6443}, {name: b, port: 2380}, {name: c, port: 10250}, {name: d, port: 81}]}}' |
+                kubectl create -f -"""
+                        .formatted(address));
+
+        String list = "nft list map inet trireme-proxy addresses4";
+        await().until(() -> succeed(THIRD, list).contains(address + " . tcp . 81 "));
+        String frontends = succeed(THIRD, list);
+        for (int port : List.of(6443, 2380, 10250)) {
+            assertFalse(frontends.contains(address + " . tcp . " + port + " :"), frontends);
+        }
+        await().until(() -> succeed(FIRST, "kubectl get events").contains("ReservedPort"));
+        succeed(FIRST, "kubectl delete service taker");
     }
 
     @Test

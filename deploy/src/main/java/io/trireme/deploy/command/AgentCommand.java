@@ -6,11 +6,13 @@ import io.trireme.client.ApiClientException;
 import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.host.AgentHints;
+import io.trireme.deploy.install.MachineFiles;
 import io.trireme.deploy.memory.SerialHeapLimiter;
 import io.trireme.deploy.upgrade.FactsPublisher;
 import io.trireme.node.agent.Agent;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.agent.AgentConfigException;
+import io.trireme.node.agent.NodeMachine;
 import io.trireme.node.agent.RestartingAgent;
 
 import picocli.CommandLine.Command;
@@ -57,6 +59,11 @@ public final class AgentCommand implements Callable<Integer> {
 
     private static Agent open(AgentConfig config) throws IOException, InterruptedException {
         requireRoot(config, new UnixSystem().getUid());
+        // The nodes of a local cluster share /opt with their host.
+        if (config.dataDirectory().equals(MachineFiles.SYSTEM.agentData())
+                && MachineFiles.SYSTEM.isInstalled()) {
+            new NodeMachine(config).linkCniDirectory();
+        }
         var agent = Agent.open(config, InstantSource.system(), new SecureRandom());
         var node = agent.context();
         AgentHints.follow(node.nodeName(), node.client(), node.informers(), config.dataDirectory());

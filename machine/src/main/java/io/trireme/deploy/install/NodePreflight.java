@@ -8,6 +8,7 @@ import io.trireme.node.cri.ContainerdConfig;
 import io.trireme.node.kubelet.cgroup.PodCgroups;
 import io.trireme.node.linux.CommandException;
 import io.trireme.node.linux.Commands;
+import io.trireme.node.network.CniDirectory;
 
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -92,6 +93,8 @@ final class NodePreflight {
             }
             if (agent.runs(AgentConfig.Part.NETWORK)) {
                 checkCni(machine.runtimeConfig(), agent.cniConfigDirectory(), CNI_DIRECTORIES);
+            } else {
+                checkOtherCni(machine.runtimeConfig(), CniDirectory.SYSTEM);
             }
         } catch (IOException e) {
             checks.fail(
@@ -173,6 +176,15 @@ final class NodePreflight {
             checks.fail(
                     "containerd looks for CNI plugins in %s, which lacks %s; %s"
                             .formatted(target, String.join(", ", missing), remedy));
+        }
+    }
+
+    void checkOtherCni(ContainerdConfig runtime, CniDirectory installed) throws IOException {
+        List<Path> searched = runtime.cniPluginDirectories();
+        if (installed.isIgnored(searched)) {
+            checks.fail(
+                    "CNI plugins install themselves into %1$s, but containerd looks in %2$s; run `mv %1$s %1$s.old`, and the agent links the two"
+                            .formatted(installed.stock(), searched.getFirst()));
         }
     }
 

@@ -8,6 +8,7 @@ import io.trireme.deploy.admin.RejectedException;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.cri.ContainerdConfig;
 import io.trireme.node.linux.Commands;
+import io.trireme.node.network.CniDirectory;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,18 @@ final class NodePreflightTest {
     private void assertFailsWith(String text) {
         String message = assertThrows(RejectedException.class, checks::requirePassed).getMessage();
         assertTrue(message.contains(text), message);
+    }
+
+    @Test
+    void anotherPluginsDirectoryMustBeLinkable(@TempDir Path stock) throws IOException {
+        var runtime = ContainerdConfig.parse("{\"cni\": {\"binDir\": \"/usr/lib/cni\"}}");
+        node.checkOtherCni(runtime, new CniDirectory(stock));
+        checks.requirePassed();
+
+        Files.createFile(stock.resolve("bridge"));
+        node.checkOtherCni(runtime, new CniDirectory(stock));
+
+        assertFailsWith("mv " + stock + " " + stock + ".old");
     }
 
     @Test

@@ -18,6 +18,10 @@ import io.trireme.node.kubelet.volume.VolumeManager;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.loadbalancer.NodeDevices;
 import io.trireme.node.network.CniConfig;
+import io.trireme.node.network.CniDirectory;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -33,6 +37,8 @@ import java.util.regex.Pattern;
 
 /** The machine of an agent that is not running: its runtime, and what the agent leaves in place. */
 public final class NodeMachine {
+    private static final Logger log = LoggerFactory.getLogger(NodeMachine.class);
+
     /** The pod network's routing protocol number. */
     private static final String PROTOCOL = "116";
 
@@ -72,6 +78,7 @@ public final class NodeMachine {
             throw new IOException(
                     "pod sandboxes keep appearing; stop the kubelet that starts them");
         }
+        CniDirectory.SYSTEM.unlink(runtimeConfig().cniPluginDirectories());
         Path logs = config.kubelet().podLogsDirectory();
         if (Files.isDirectory(logs)) {
             try (var pods =
@@ -117,6 +124,19 @@ public final class NodeMachine {
 
     public ContainerdConfig runtimeConfig() throws IOException, InterruptedException {
         return withRuntime(GrpcContainerRuntime::configuration);
+    }
+
+    /** Lets the runtime find the CNI plugins that others install. Pods start without it. */
+    public void linkCniDirectory() throws InterruptedException {
+        try {
+            if (config.runs(AgentConfig.Part.KUBELET) && CniDirectory.SYSTEM.isUnused()) {
+                CniDirectory.SYSTEM.link(runtimeConfig().cniPluginDirectories());
+            }
+        } catch (IOException e) {
+            log.atWarn()
+                    .addKeyValue("cause", e.toString())
+                    .log("cannot link /opt/cni/bin to the container runtime's CNI directory");
+        }
     }
 
     public boolean usesSystemdCgroups() throws IOException, InterruptedException {
