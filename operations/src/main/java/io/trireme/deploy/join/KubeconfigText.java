@@ -1,11 +1,17 @@
 package io.trireme.deploy.join;
 
+import io.trireme.api.text.Sha256;
+
 import java.util.Base64;
 
-/** Kubeconfigs for one cluster that contain their certificates. */
+/**
+ * Kubeconfigs for one cluster that contain their certificates. Their entries are named after the
+ * CA, because a merge of kubeconfigs keeps only the first entry of each name.
+ */
 public final class KubeconfigText {
     private final String server;
     private final String ca;
+    private final String name;
 
     /**
      * @param server a URL
@@ -14,6 +20,7 @@ public final class KubeconfigText {
     public KubeconfigText(String server, byte[] ca) {
         this.server = server;
         this.ca = base64(ca);
+        this.name = "trireme-" + Sha256.hex(ca).substring(0, 8);
     }
 
     /** The form of cluster-info. kubeadm finds its cluster by the empty name. */
@@ -33,23 +40,23 @@ public final class KubeconfigText {
     }
 
     private String withUser(String user, String credentials) {
-        return cluster("trireme")
+        return cluster(name)
                 + """
                 users:
                 - name: %1$s
                   user:
                     %2$s
                 contexts:
-                - name: trireme
+                - name: %1$s
                   context:
-                    cluster: trireme
+                    cluster: %3$s
                     user: %1$s
-                current-context: trireme
+                current-context: %1$s
                 """
-                        .formatted(quoted(user), credentials);
+                        .formatted(quoted(user + "@" + name), credentials, name);
     }
 
-    private String cluster(String name) {
+    private String cluster(String entry) {
         return """
                 apiVersion: v1
                 kind: Config
@@ -59,7 +66,7 @@ public final class KubeconfigText {
                     server: %s
                     certificate-authority-data: %s
                 """
-                .formatted(quoted(name), quoted(server), ca);
+                .formatted(quoted(entry), quoted(server), ca);
     }
 
     /** A JSON string is also a YAML scalar. */

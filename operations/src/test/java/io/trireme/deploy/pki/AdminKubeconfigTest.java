@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.api.io.KubeconfigContext;
 import io.trireme.deploy.join.KubeconfigText;
 
 import org.junit.jupiter.api.Test;
@@ -36,13 +37,19 @@ final class AdminKubeconfigTest {
         Path file =
                 Files.writeString(
                         directory.resolve("config"), "\uFEFF" + text(admin).replace("\n", "\r\n"));
+        String name = KubeconfigContext.read(file).name();
         Files.writeString(
                 admin.ca(), Files.readString(admin("b").ca()) + Files.readString(admin.ca()));
         Files.delete(admin.certificate());
 
         assertTrue(new AdminKubeconfig(file, admin("a")).renew());
 
-        assertEquals(text(admin).replace("\n", "\r\n"), Files.readString(file));
+        // The entries keep the name that the first CA gave them.
+        String expected =
+                text(admin)
+                        .replaceAll(
+                                "trireme-\\p{XDigit}{8}", name.substring(name.indexOf('@') + 1));
+        assertEquals(expected.replace("\n", "\r\n"), Files.readString(file));
     }
 
     @Test
