@@ -80,6 +80,14 @@ public record Availability(JsonNode cluster, Optional<ClusterVerdict> verdict, S
                 && !reports("backup-failed");
     }
 
+    /** Whether a running server is not ready or not healthy yet, as is usual after its start. */
+    boolean hasStartingServer() {
+        return facts().stream()
+                .flatMap(facts -> facts.servers().stream())
+                .anyMatch(
+                        one -> one.reachable() && (!one.isReady() || one.unhealthy().isPresent()));
+    }
+
     private Optional<Integer> findNumber(String pointer) {
         return Optional.of(cluster.at(pointer)).filter(JsonNode::isNumber).map(JsonNode::asInt);
     }

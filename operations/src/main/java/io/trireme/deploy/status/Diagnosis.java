@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 public final class Diagnosis {
     private static final String RETRY = "trireme status --timeout 60s";
-    private static final Duration FIRST_BACKUP_WAIT = Duration.ofSeconds(20);
+    private static final Duration START_WAIT = Duration.ofSeconds(20);
     private static final Duration REPORT_WAIT = Duration.ofSeconds(2);
 
     private final ClusterStatus status;
@@ -98,10 +98,12 @@ public final class Diagnosis {
     public static Diagnosis afterStart(StatusReader reader)
             throws IOException, InterruptedException {
         var _ =
-                Wait.upTo(FIRST_BACKUP_WAIT)
+                Wait.upTo(START_WAIT)
                         .poll(
                                 reader::readWithAvailability,
-                                status -> !status.availability().isFirstBackupPending());
+                                status ->
+                                        !status.availability().isFirstBackupPending()
+                                                && !status.availability().hasStartingServer());
         return Wait.upTo(REPORT_WAIT)
                 .poll(() -> of(reader.readWithAvailability()), Diagnosis::isHealthy);
     }

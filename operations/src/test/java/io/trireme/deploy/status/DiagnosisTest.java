@@ -131,6 +131,15 @@ final class DiagnosisTest {
     }
 
     @Test
+    void serverIsAwaitedOnlyWhileItRuns() {
+        cluster.server("s3").notReady = "informer-sync: loading";
+        assertTrue(Availability.of(served.json()).hasStartingServer());
+
+        cluster.server("s3").contact = Contact.REFUSED;
+        assertFalse(Availability.of(served.json()).hasStartingServer());
+    }
+
+    @Test
     void serverThatOnlyTheCommandCannotReachIsNamedButNoConfirmedLoss() {
         var reachesAll = Availability.of(served.json());
         cluster.server("s3").contact = Contact.SILENT;
