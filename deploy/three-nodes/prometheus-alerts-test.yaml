@@ -30,6 +30,14 @@ tests:
               summary: "No server can be scraped. Run trireme status on a server, and start the servers with systemctl start trireme-server. If they are running, check the token and the network of Prometheus."
               runbook: /opt/trireme/docs/runbooks/alerts.md#triremecontrolplanedown
               runbook_url: file:///opt/trireme/docs/runbooks/alerts.md#triremecontrolplanedown
+  # The servers are scraped by a job of another name.
+  - interval: 1m
+    input_series:
+      - {series: 'trireme_server_version{job="apiserver",instance="a"}', values: 4x30}
+    alert_rule_test:
+      - alertname: TriremeControlPlaneDown
+        eval_time: 5m
+        exp_alerts: []
   # One server is left, whose own metrics page for the lost quorum.
   - interval: 1m
     input_series:
