@@ -44,7 +44,13 @@ export function healthyCluster() {
         store: { usedBytes: 10, quotaBytes: 100, full: false },
         backup: { scheduled: false, last: null, server: null },
         nodes: { total: 3, ready: 3 },
-        warnings: [],
+        verdict: {
+            health: "healthy",
+            title: "Healthy",
+            detail: "the cluster survives 1 server failure",
+        },
+        stop: { answer: "any", title: "Yes, any one", detail: "Then check here again." },
+        problems: [],
         writes: { perSecond: 5, p50Millis: 2, p99Millis: 9 },
         level: { reached: 0, next: null, levels: [] },
     };

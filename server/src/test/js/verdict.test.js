@@ -1,133 +1,85 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { snapshotOf } from "../../main/resources/io/trireme/deploy/console/model.js";
-import {
-    health,
-    maintenance,
-    warnings,
-} from "../../main/resources/io/trireme/deploy/console/verdict.js";
+import { initialState, snapshotOf } from "../../main/resources/io/trireme/deploy/console/model.js";
+import { summary } from "../../main/resources/io/trireme/deploy/console/verdict.js";
 import { healthyCluster } from "./cluster.js";
 
-function answers(change, { millis = 0, failure = null } = {}) {
-    const value = healthyCluster();
-    change(value);
-    const snapshot = snapshotOf({ value, time: 0, failure }, millis);
-    return [health(snapshot), maintenance(snapshot)].map(
-        ({ title, detail }) => `${title}: ${detail}`,
-    );
+/** The summary's rows as text, with tones in brackets, code in braces and links in parentheses. */
+function rows(fields, { millis = 0, failure = null } = {}) {
+    const value = { ...healthyCluster(), ...fields };
+    const tree = summary(initialState(true), snapshotOf({ value, time: 0, failure }, millis));
+    return tree.children.map((row) => textOf(row).replace(/ +/g, " ").trim()).filter(Boolean);
 }
 
-function lose(cluster, ...names) {
-    cluster.quorum.failuresTolerated = 0;
-    for (const server of cluster.servers) {
-        server.safeToStop = names.includes(server.name);
-        server.reachable = !names.includes(server.name);
+function textOf(tree) {
+    const inner = () => tree.children.map(textOf).join(" ");
+    switch (tree.tag) {
+        case undefined:
+            return tree;
+        case "h2":
+            return "";
+        case "svg":
+            return `[${tree.attributes.class.replace("icon ", "")}]`;
+        case "code":
+            return `{${inner()}}`;
+        case "a":
+            return `(${tree.attributes.href})`;
+        default:
+            return inner();
     }
 }
 
-test("a healthy cluster can lose any one server", () => {
+function problem(id, severity, message, command = "", machine = "") {
+    return { id, severity, message, command, machine, runbook: `docs/runbooks/status.md#${id}` };
+}
+
+test("the answers are the server's, whatever the other facts suggest", () => {
     assert.deepEqual(
-        answers(() => {}),
-        [
-            "Healthy: All 3 servers are ready. The cluster tolerates 1 server failure.",
-            "Yes, any one: Then check here again before the next.",
-        ],
+        rows({
+            verdict: { health: "degraded", title: "Degraded", detail: "the store is full" },
+            stop: { answer: "none", title: "No", detail: "Wait for the operation." },
+        }),
+        ["[warning] Degraded The store is full.", "[bad] No Wait for the operation."],
     );
 });
 
-test("a server that is down does not count as one to take down", () => {
-    assert.deepEqual(
-        answers((cluster) => lose(cluster, "c")),
-        [
-            "Degraded: c is unreachable. The next server failure stops writes.",
-            "No: Bring back c first.",
+test("without a quorum, each problem has its command and its runbook", () => {
+    const shown = rows({
+        quorum: { available: false },
+        problems: [
+            problem("no-quorum", "error", "no quorum; see `trireme logs`"),
+            problem("server-down", "error", "b: refused", "systemctl start trireme-server", "b"),
         ],
-    );
-});
-
-test("a server that is not ready is the only one to take down", () => {
-    const [, answer] = answers((cluster) => {
-        lose(cluster, "c");
-        Object.assign(cluster.servers[2], { reachable: true, ready: false });
     });
-    assert.equal(answer, "Only c: The quorum needs the others.");
+    assert.deepEqual(shown.slice(-2), [
+        "[bad] no quorum; see {trireme logs} (/trireme/console/runbooks/status#no-quorum)",
+        "[bad] b: refused (/trireme/console/runbooks/status#server-down) {systemctl start trireme-server} on b",
+    ]);
 });
 
-test("an election is not called a lost quorum", () => {
-    const without = (...names) =>
-        answers((cluster) => {
-            lose(cluster, ...names);
-            cluster.quorum.available = false;
-        })[0];
-    assert.match(without("c"), /^No leader: /);
-    assert.match(without("b", "c"), /^No quorum: a reaches 1 of 3 voters and needs 2\./);
+test("an operation is shown once, also when it is a problem", () => {
+    const operation = { active: true, text: "restart of c" };
+    const paused = problem("operation-paused", "warning", "restart of c is paused");
+    const mentions = (problems) => rows({ operation, problems }).filter((row) => /of c/.test(row));
+
+    assert.deepEqual(mentions([]), ["[warning] Restart of c"]);
+    assert.deepEqual(mentions([paused]), [
+        "[warning] restart of c is paused (/trireme/console/runbooks/status#operation-paused)",
+    ]);
 });
 
 test("old data never says healthy or safe", () => {
-    const unknown = "Unknown: Do not decide from old data.";
-    assert.deepEqual(
-        answers(() => {}, { millis: 3000 }),
-        ["Connection lost: Everything below is 3 s old. The last state was: healthy.", unknown],
-    );
-    assert.equal(answers(() => {}, { failure: { status: 0, message: "no response" } })[1], unknown);
+    const unknown = "[unknown] Unknown Do not decide from this page.";
+    assert.deepEqual(rows({}, { millis: 3000 }).slice(0, 2), [
+        "[unknown] Connection lost Everything below is 3 s old. The last state was: healthy.",
+        unknown,
+    ]);
+    assert.equal(rows({}, { failure: { status: 0, message: "no response" } })[1], unknown);
 });
 
-test("nodes that are not ready degrade the cluster", () => {
-    const [answer] = answers((cluster) => Object.assign(cluster.nodes, { ready: 1 }));
-    assert.equal(
-        answer,
-        "Degraded: 2 nodes are not ready. The cluster tolerates 1 server failure.",
-    );
-});
-
-test("a voter that is far behind degrades the cluster", () => {
-    const [answer] = answers((cluster) =>
-        Object.assign(cluster.quorum, { healthy: 2, failuresTolerated: 0 }),
-    );
-    assert.equal(answer, "Degraded: 1 voter is catching up. The next server failure stops writes.");
-});
-
-test("components without a leader are named in plain words", () => {
-    const [answer] = answers((cluster) => {
-        cluster.leaders = ["store", "controller-manager"].map((role) => ({ role, leader: null }));
-    });
-    assert.match(
-        answer,
-        /^Degraded: The store has no leader\. The controller manager has no leader\./,
-    );
-});
-
-test("an unhealthy server is named with its cause, even while it is ready", () => {
-    const [answer] = answers((cluster) => {
-        Object.assign(cluster.quorum, { healthy: 2, failuresTolerated: 0 });
-        cluster.servers[2].unhealthy = "no disk sync has finished for 4 s";
-    });
-    assert.equal(
-        answer,
-        "Degraded: c: no disk sync has finished for 4 s. The next server failure stops writes.",
-    );
-});
-
-test("a leader that gets no work done degrades the cluster", () => {
-    const [answer] = answers((cluster) => {
-        Object.assign(cluster.leaders.at(-1), { role: "scheduler", stalled: "cannot list pods" });
-    });
-    assert.match(answer, /^Degraded: The scheduler is stalled\./);
-});
-
-test("an error degrades the cluster, and a warning does not", () => {
-    const answer = (severity) => answers((cluster) => (cluster.problems = [{ severity }]))[0];
-    assert.match(answer("error"), /^Degraded: See the problem below/);
-    assert.match(answer("warning"), /^Healthy/);
-});
-
-test("a warning names its runbook if the server sends its id", () => {
-    const cluster = { ...healthyCluster(), warnings: ["no backups", "no vote"] };
-    assert.deepEqual(warnings(cluster), ["No backups.", "No vote."]);
-
-    cluster.problems = [{ id: "backups-off" }, { id: "learner" }];
-    assert.deepEqual(warnings(cluster), [
-        "No backups. Runbook: docs/runbooks/status.md#backups-off",
-        "No vote. Runbook: docs/runbooks/status.md#learner",
+test("a server that sends no verdict is not judged", () => {
+    assert.deepEqual(rows({ verdict: undefined, stop: undefined, problems: [{ id: "learner" }] }), [
+        "[unknown] Unknown a has not been upgraded yet. Run {trireme status} .",
+        "[unknown] Unknown Do not decide from this page.",
     ]);
 });

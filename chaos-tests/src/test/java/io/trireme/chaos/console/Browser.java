@@ -158,6 +158,19 @@ public final class Browser implements AutoCloseable {
             post("/element/" + element + "/value", Map.of("text", keys));
         }
 
+        /** Gives the page the screen of a phone. */
+        public void emulatePhone() throws IOException, InterruptedException {
+            var screen =
+                    Map.of("width", 375, "height", 800, "deviceScaleFactor", 1, "mobile", true);
+            send(
+                    "/goog/cdp/execute",
+                    Map.of("cmd", "Emulation.setDeviceMetricsOverride", "params", screen));
+        }
+
+        public void reload() throws IOException, InterruptedException {
+            send("/refresh", Map.of());
+        }
+
         public void screenshot(Path file) throws IOException, InterruptedException {
             var command = Map.of("cmd", "Page.captureScreenshot", "params", Map.of());
             String png = send("/goog/cdp/execute", command).path("data").asString();

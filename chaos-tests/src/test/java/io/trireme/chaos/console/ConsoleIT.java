@@ -44,6 +44,18 @@ final class ConsoleIT {
                "subjects": [{"kind": "ServiceAccount", "namespace": "default", "name": "console"}]}]}
             """;
 
+    /** A user with the role that the manual names, and a node that no agent runs. */
+    private static final String COLLEAGUE =
+            """
+            {"apiVersion": "v1", "kind": "List", "items": [
+              {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": {"name": "colleague"}},
+              {"apiVersion": "v1", "kind": "Node", "metadata": {"name": "silent"}},
+              {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "rota"}},
+              {"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "ClusterRoleBinding", "metadata": {"name": "colleague"},
+               "roleRef": {"kind": "ClusterRole", "name": "trireme:console"},
+               "subjects": [{"kind": "ServiceAccount", "namespace": "default", "name": "colleague"}]}]}
+            """;
+
     /** Appends markup to every text that the page receives, but not to what it sends back. */
     private static final String INJECT =
             """
@@ -68,7 +80,7 @@ final class ConsoleIT {
         var others = cluster.servers().stream().filter(one -> !one.equals(leader)).toList();
         try (var command = startConsole(leader);
                 var browser = Browser.open(directory)) {
-            String token = viewerToken();
+            String token = tokenOf("console", VIEWER);
             var direct = browser.open(pageOf(others.getFirst()));
             direct.type("#token", "wrong" + Browser.ENTER);
             direct.awaitText("[role=alert]", "wrong or has expired");
@@ -93,10 +105,11 @@ final class ConsoleIT {
 
                 cluster.kill(others.getLast());
                 for (var window : List.of(direct, proxied)) {
-                    window.awaitText("#health", "No quorum");
+                    window.awaitText("#health", "Unavailable");
                     window.awaitText("#leaders header", "As of");
                 }
                 proxied.screenshot(SCREENSHOTS.resolve("no-quorum.png"));
+                assertRunbookOpens(browser, direct, "no-quorum");
             } finally {
                 cluster.restart();
             }
@@ -137,6 +150,33 @@ final class ConsoleIT {
         }
     }
 
+    @Test
+    void theDocumentedRoleOpensEveryViewOnAPhone() throws Exception {
+        var kubectl = cluster.kubectl().inNamespace("default");
+        String token = tokenOf("colleague", COLLEAGUE);
+        try (var browser = Browser.open(directory)) {
+            var window = browser.open(pageOf(cluster.servers().getFirst()));
+            window.emulatePhone();
+            window.type("#token", token + Browser.ENTER);
+            window.awaitText("#nodes tbody", "silent");
+
+            window.type("#nodes button[value=silent]", Browser.ENTER);
+            window.awaitText(".loss", "silent is not ready");
+            assertEquals(375, window.run("return document.documentElement.scrollWidth").asInt());
+            kubectl.run("delete", "node", "silent").requireSuccess();
+            window.awaitText("#nodes", "silent: the node was deleted");
+
+            window.type("button[name=history]", Browser.ENTER);
+            window.type("input[name=kind]", "cm" + Browser.ENTER);
+            window.reload();
+            window.awaitText("#changes", "rota");
+            assertEquals("cm", window.run("return document.forms[0].kind.value").asString());
+            assertEquals(List.of(), browser.errors());
+        } finally {
+            kubectl.run("delete", "node", "silent", "--ignore-not-found").requireSuccess();
+        }
+    }
+
     /** On a busy machine, the start of Chromium can cause an election. */
     private void restoreRaftLeader(String leader) throws IOException, InterruptedException {
         var state = cluster.awaitStatus(ClusterState::whole, LIMIT);
@@ -148,13 +188,26 @@ final class ConsoleIT {
     private static void assertSuccessorIsShown(String killed, Window direct, Window proxied)
             throws IOException, InterruptedException {
         for (var window : List.of(direct, proxied)) {
-            window.awaitText("#health", "Degraded " + killed + " is unreachable");
+            window.awaitText("#health", "Degraded");
+            window.awaitText(".problem", killed + ": ");
             window.awaitText(RAFT_LEADER, "server-");
             assertNotEquals(killed, window.text(RAFT_LEADER));
             window.awaitText("#maintenance", "No Bring back " + killed + " first");
             window.awaitText("#timeline .events", "Election");
         }
         proxied.screenshot(SCREENSHOTS.resolve("leader-lost.png"));
+    }
+
+    private static void assertRunbookOpens(Browser browser, Window console, String id)
+            throws IOException, InterruptedException {
+        String link = ".problem a[href$='#" + id + "']";
+        console.awaitText(link, "Runbook");
+        String url =
+                console.run("return document.querySelector(arguments[0]).href", link).asString();
+        var runbook = browser.open(URI.create(url));
+        runbook.awaitText(":target", id);
+        runbook.awaitText(":target + p + ul", "Fix:");
+        runbook.screenshot(SCREENSHOTS.resolve("runbook.png"));
     }
 
     private void assertLastStateIsMarked(Window orphan, List<String> others)
@@ -189,10 +242,11 @@ final class ConsoleIT {
         return cluster.apiAddress(server).resolve("/trireme/console/");
     }
 
-    private String viewerToken() throws IOException, InterruptedException {
+    private String tokenOf(String account, String manifest)
+            throws IOException, InterruptedException {
         var kubectl = cluster.kubectl().inNamespace("default");
-        kubectl.runWithInput(VIEWER, "apply", "-f", "-").requireSuccess();
-        String path = "/api/v1/namespaces/default/serviceaccounts/console/token";
+        kubectl.runWithInput(manifest, "apply", "-f", "-").requireSuccess();
+        String path = "/api/v1/namespaces/default/serviceaccounts/" + account + "/token";
         return kubectl.runWithInput("{\"spec\": {}}", "create", "--raw", path, "-f", "-")
                 .requireSuccess()
                 .out()

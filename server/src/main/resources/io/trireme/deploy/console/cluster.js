@@ -195,7 +195,7 @@ function holderOf(leader, snapshot) {
 
 /** @param {Snapshot} snapshot */
 export function level(snapshot) {
-    const { reached, next, levels } = snapshot.cluster.level;
+    const { reached, next, note, levels } = snapshot.cluster.level;
     const steps = levels.map((step) =>
         h(
             step.met ? "li" : "li.unmet",
@@ -215,6 +215,7 @@ export function level(snapshot) {
             "p.note",
             {},
             next && h("strong", {}, withCode(`${capitalized(next)} `)),
+            note && `${note} `,
             "The level follows from the configuration and state; ",
             h("code", {}, "trireme chaos run"),
             " proves it.",

@@ -9,7 +9,6 @@
  * @property {boolean | null} ready
  * @property {string | null} reason
  * @property {string | null} [unhealthy] the cause
- * @property {boolean} [loading]
  * @property {string} role
  * @property {boolean} voter
  * @property {number | null} term
@@ -34,6 +33,18 @@
  */
 
 /**
+ * @typedef {object} Problem
+ * @property {string} id
+ * @property {"error" | "warning"} severity
+ * @property {string} message
+ * @property {string} command the remedy; may be empty
+ * @property {string} machine where to run the command; empty for anywhere
+ * @property {string} runbook a path in the installation
+ */
+
+/** @typedef {"good" | "warning" | "bad" | "unknown"} Tone */
+
+/**
  * @typedef {object} Cluster
  * @property {string} server
  * @property {string} time
@@ -42,16 +53,16 @@
  *   healthy: number, failuresTolerated: number}} quorum
  * @property {Server[]} servers
  * @property {Leader[]} leaders
- * @property {string[]} warnings
- * @property {{id: string, severity: "error" | "warning"}[]} [problems] one for each warning,
- *   from a server after 0.3.0
+ * @property {{health: string, title: string, detail: string}} [verdict] a server of 0.4.0 has none
+ * @property {{answer: string, title: string, detail: string}} [stop] whether a server may be stopped
+ * @property {Problem[]} problems
  * @property {{ active: boolean, text: string } | null} [operation]
  * @property {{usedBytes: number | null, quotaBytes: number | null, full: boolean}} store
  * @property {{scheduled: boolean, last: string | null, server: string | null,
  *     offSite?: {enabled: boolean, last: string | null}}} backup
  * @property {{total: number | null, ready: number | null} | null} nodes
  * @property {Writes | null} writes
- * @property {{reached: number, next: string | null,
+ * @property {{reached: number, next: string | null, note?: string | null,
  *   levels: {level: number, name: string, met: boolean, needs: string | null}[]}} level
  */
 

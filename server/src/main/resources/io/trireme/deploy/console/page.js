@@ -7,12 +7,11 @@ import { capitalized } from "./format.js";
 import { history } from "./history.js";
 import { snapshotOf } from "./model.js";
 import { nodes } from "./nodes.js";
-import { icon, placeholder, status } from "./parts.js";
+import { placeholder, status } from "./parts.js";
 import { timeline } from "./timeline.js";
-import { health, maintenance, warnings } from "./verdict.js";
+import { health, summary } from "./verdict.js";
 
 /** @import {Snapshot, State} from "./model.js" */
-/** @import {Answer} from "./verdict.js" */
 
 /**
  * @param {State} state
@@ -37,7 +36,7 @@ export function pageOf(state, time) {
         snapshot?.stale ? "main.stale" : "main",
         {},
         snapshot
-            ? verdict(state, snapshot)
+            ? summary(state, snapshot)
             : h("section.panel", { id: "verdict" }, placeholder(state.cluster.failure, right)),
         snapshot && facts(snapshot),
         snapshot && servers(snapshot),
@@ -97,67 +96,6 @@ function announcement(snapshot) {
         { role: "status" },
         snapshot && `${health(snapshot).title}.`,
         leader && !snapshot?.stale && ` The Raft leader is ${leader.name}.`,
-    );
-}
-
-/**
- * @param {State} state
- * @param {Snapshot} snapshot
- */
-function verdict(state, snapshot) {
-    const cluster = health(snapshot);
-    const lost = snapshot.stale || !snapshot.cluster.quorum.available;
-    const operation = snapshot.cluster.operation?.active
-        ? `${capitalized(snapshot.cluster.operation.text)}.`
-        : "";
-    return h(
-        `section.verdict.${cluster.tone}`,
-        { id: "verdict", "aria-label": "Summary" },
-        answer("health", "Is the cluster healthy?", cluster),
-        answer("maintenance", "Can I take a server down now?", maintenance(snapshot)),
-        lost && advice(state, snapshot),
-        operation !== "" && h("p.advice", { id: "operation" }, status("warning", operation)),
-        !lost &&
-            warnings(snapshot.cluster).map((text) => h("p.advice", {}, status("warning", text))),
-    );
-}
-
-/**
- * @param {string} id
- * @param {string} question
- * @param {Answer} reply
- */
-function answer(id, question, { tone, title, detail }) {
-    return h(
-        "div.answer",
-        { id },
-        icon(tone),
-        h("div", {}, h("h2", {}, question), h("strong", {}, title), h("p", {}, detail)),
-    );
-}
-
-/**
- * @param {State} state
- * @param {Snapshot} snapshot
- */
-function advice({ proxied, cluster: { failure } }, { cluster, stale }) {
-    const cause = stale && failure ? `${capitalized(failure.message)}. ` : "";
-    if (proxied) {
-        const next = stale
-            ? "Retrying. If trireme console is still running, it moves to the first server that responds."
-            : "trireme console moves to a server with a quorum as soon as there is one.";
-        return h("p.advice", {}, cause, next);
-    }
-    const links = cluster.servers
-        .filter(({ name, apiUrl }) => name !== cluster.server && apiUrl?.startsWith("https://"))
-        .map(({ name, apiUrl }) => h("a", { href: `${apiUrl}/trireme/console/` }, name));
-    return h(
-        "p.advice",
-        {},
-        cause,
-        stale ? `Retrying ${cluster.server}.` : `This is the view of ${cluster.server}.`,
-        links.length > 0 && " Open the console of another server:",
-        links,
     );
 }
 

@@ -4,8 +4,7 @@ import { h } from "./dom.js";
 import { capitalized, duration } from "./format.js";
 
 /** @import {Child} from "./dom.js" */
-/** @import {Cluster, Failure, Feed, Snapshot} from "./model.js" */
-/** @import {Tone} from "./verdict.js" */
+/** @import {Cluster, Failure, Feed, Snapshot, Tone} from "./model.js" */
 
 /** Each tone has an outline and a mark of its own, so that none depends on colour. */
 const ICONS = {

@@ -6,8 +6,7 @@ import { capitalized, clock, list, roleName } from "./format.js";
 import { isLeading } from "./model.js";
 import { colourOf, feedBadge, icon, panel, placeholder, staleBadge } from "./parts.js";
 
-/** @import {ClusterEvent, Leader, Snapshot, State} from "./model.js" */
-/** @import {Tone} from "./verdict.js" */
+/** @import {ClusterEvent, Leader, Snapshot, State, Tone} from "./model.js" */
 /** @typedef {{holder: string, start: number, end: number}} Term */
 
 const SPANS = { "5 min": 300, "1 h": 3600, "24 h": 86400 };
