@@ -11,7 +11,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
-import java.util.stream.Collectors;
 
 /** What people are told of an exception; the JDK's own messages are often a bare path. */
 final class ErrorMessages {
@@ -22,10 +21,7 @@ final class ErrorMessages {
      */
     static String of(Exception exception) {
         // A server's message can quote an object's fields, or a tenant's webhook.
-        return messageOf(exception)
-                .lines()
-                .map(TerminalText::printable)
-                .collect(Collectors.joining("\n"));
+        return TerminalText.printableLines(messageOf(exception));
     }
 
     private static String messageOf(Exception exception) {

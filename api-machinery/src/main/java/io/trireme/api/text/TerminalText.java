@@ -1,6 +1,7 @@
 package io.trireme.api.text;
 
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Text from a cluster's objects, made safe to print on an operator's terminal. */
 public final class TerminalText {
@@ -15,5 +16,10 @@ public final class TerminalText {
      */
     public static String printable(String line) {
         return CONTROL.matcher(line).replaceAll("?");
+    }
+
+    /** The same for a message of several lines. The result has no final line break. */
+    public static String printableLines(String text) {
+        return text.lines().map(TerminalText::printable).collect(Collectors.joining("\n"));
     }
 }

@@ -1,5 +1,6 @@
 package io.trireme.deploy.status;
 
+import io.trireme.api.text.TerminalText;
 import io.trireme.deploy.report.Problem;
 import io.trireme.deploy.report.Problem.Severity;
 import io.trireme.deploy.report.ServerReports;
@@ -153,7 +154,7 @@ public final class Diagnosis {
         var text = new StringBuilder();
         for (Problem problem : verdict.problems()) {
             text.append(problem.severity() == Severity.WARNING ? "warning: " : "")
-                    .append(problem.message())
+                    .append(TerminalText.printableLines(problem.message()))
                     .append('\n');
             if (!problem.command().isEmpty()) {
                 text.append("    ")

@@ -71,6 +71,14 @@ final class DiagnosisTest {
     }
 
     @Test
+    void problemCannotControlTheTerminal() {
+        var stalled = List.of(Problem.error("leader-stalled", "a webhook said \u009b2J", ""));
+
+        assertEquals(
+                "a webhook said ?2J\n", Diagnosis.of(served.status()).with(stalled).problemText());
+    }
+
+    @Test
     void errorOfThisMachineIsNotHealthy() {
         var local = List.of(Problem.error("process-down", "balancer: no process", "trireme up"));
 
