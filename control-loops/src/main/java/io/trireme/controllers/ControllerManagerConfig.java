@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 
 /**
  * The configuration of a controller manager.
@@ -68,12 +69,22 @@ public record ControllerManagerConfig(
      * @param rootCertificates PEM of the CA that signs the API server's certificate
      * @param network the address ranges
      * @param keys the signers of certificates and tokens
+     * @param compactsNodeClaims whether the cluster version allows that
      */
-    public record Cluster(String rootCertificates, NetworkConfig network, ClusterKeys keys) {
+    public record Cluster(
+            String rootCertificates,
+            NetworkConfig network,
+            ClusterKeys keys,
+            BooleanSupplier compactsNodeClaims) {
         public Cluster {
             requireNonNull(rootCertificates, "rootCertificates");
             requireNonNull(network, "network");
             requireNonNull(keys, "keys");
+        }
+
+        /** A cluster whose version is unknown, and so allows no compaction. */
+        public Cluster(String rootCertificates, NetworkConfig network, ClusterKeys keys) {
+            this(rootCertificates, network, keys, () -> false);
         }
     }
 
@@ -113,11 +124,27 @@ public record ControllerManagerConfig(
     }
 
     public ControllerManagerConfig withNetwork(NetworkConfig changed) {
-        return with(new Cluster(cluster.rootCertificates(), changed, cluster.keys()));
+        return with(
+                new Cluster(
+                        cluster.rootCertificates(),
+                        changed,
+                        cluster.keys(),
+                        cluster.compactsNodeClaims()));
     }
 
     public ControllerManagerConfig withKeys(ClusterKeys changed) {
-        return with(new Cluster(cluster.rootCertificates(), cluster.network(), changed));
+        return with(
+                new Cluster(
+                        cluster.rootCertificates(),
+                        cluster.network(),
+                        changed,
+                        cluster.compactsNodeClaims()));
+    }
+
+    public ControllerManagerConfig compactingNodeClaimsIf(BooleanSupplier allowed) {
+        return with(
+                new Cluster(
+                        cluster.rootCertificates(), cluster.network(), cluster.keys(), allowed));
     }
 
     private ControllerManagerConfig with(Cluster changed) {

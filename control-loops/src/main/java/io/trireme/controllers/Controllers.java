@@ -183,6 +183,7 @@ final class Controllers {
                                     NodeClaimLoop.of(
                                             p.informers(),
                                             p.caches().nodes(),
+                                            p.config().cluster().compactsNodeClaims(),
                                             p.workers(),
                                             p.metrics())),
                     new Entry(CleaningLoop.NAME, p -> CleaningLoop.of(requests(p), p.metrics())),

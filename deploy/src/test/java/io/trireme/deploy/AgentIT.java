@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
@@ -20,6 +21,7 @@ import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.networking.v1.ServiceCIDR;
 import io.trireme.api.nodeclaim.NodeClaim;
+import io.trireme.api.nodeclaim.RevokedNodes;
 import io.trireme.api.pem.Pem;
 import io.trireme.api.pod.Amounts;
 import io.trireme.client.ApiCall;
@@ -547,6 +549,45 @@ final class AgentIT {
         String message = assertThrows(AgentConfigException.class, join).getMessage();
         assertTrue(message.startsWith("node " + name + " exists"), message);
         assertTrue(message.contains("kubectl delete node " + name), message);
+    }
+
+    @Test
+    void compactedClaimStillRevokesAndItsNameCanJoinAgain() throws Exception {
+        join("scaled").close();
+        register("scaled");
+        try (var first = asNode("scaled")) {
+            deleteNode("scaled");
+            awaitRevoked(first);
+            // The controller does this after an hour.
+            var configMaps = admin.resource(ConfigMap.class);
+            ConfigMap claim = configMaps.require("kube-system", "scaled.node-claim");
+            var _ =
+                    configMaps.create(
+                            new ConfigMapBuilder()
+                                    .withNewMetadata()
+                                    .withNamespace("kube-system")
+                                    .withName(RevokedNodes.configMapName("scaled"))
+                                    .endMetadata()
+                                    .addToData(
+                                            RevokedNodes.KEY,
+                                            "scaled " + claim.getData().get("valid-from"))
+                                    .build());
+            assertTrue(configMaps.delete(claim));
+            await().atMost(LIMIT)
+                    .until(
+                            () ->
+                                    configMaps
+                                            .findCached("kube-system", "scaled.node-claim")
+                                            .isEmpty());
+            assertTrue(first.isRevoked());
+
+            Files.delete(certificateFile());
+            join("scaled").close();
+            try (var second = asNode("scaled")) {
+                second.requireReady();
+            }
+            assertTrue(first.isRevoked());
+        }
     }
 
     @Test

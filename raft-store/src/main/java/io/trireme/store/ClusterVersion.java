@@ -21,11 +21,14 @@ public record ClusterVersion(int value) implements Comparable<ClusterVersion> {
     /** Servers run rolling operations, and keep the cluster's settings and add-ons. */
     public static final ClusterVersion OPERATIONS = new ClusterVersion(3);
 
+    /** The claims of deleted Nodes are compacted into shared ConfigMaps. */
+    public static final ClusterVersion REVOKED_NODES = new ClusterVersion(4);
+
     /** The lowest version that this build can run at. */
     public static final ClusterVersion OLDEST = INITIAL;
 
     /** The highest version that this build supports. */
-    public static final ClusterVersion CURRENT = new ClusterVersion(3);
+    public static final ClusterVersion CURRENT = new ClusterVersion(4);
 
     public ClusterVersion {
         if (value < 1) {

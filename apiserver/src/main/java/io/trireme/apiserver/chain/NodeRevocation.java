@@ -4,6 +4,7 @@ import io.trireme.api.GroupResource;
 import io.trireme.api.cache.LruMaps;
 import io.trireme.api.kinds.Fields;
 import io.trireme.api.nodeclaim.NodeClaim;
+import io.trireme.api.nodeclaim.RevokedNodes;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ObjectReader;
@@ -70,6 +71,10 @@ public final class NodeRevocation {
     private Optional<Parsed> find(String node) {
         String name = NodeClaim.configMapName(node);
         Optional<String> version = objects.findVersion(CONFIG_MAPS, NodeClaim.NAMESPACE, name);
+        String shared = RevokedNodes.configMapName(node);
+        if (version.isEmpty()) {
+            version = objects.findVersion(CONFIG_MAPS, NodeClaim.NAMESPACE, shared);
+        }
         if (version.isEmpty()) {
             return Optional.empty();
         }
@@ -79,7 +84,7 @@ public final class NodeRevocation {
             NodeClaim claim =
                     objects.find(CONFIG_MAPS, NodeClaim.NAMESPACE, name)
                             .map(map -> NodeClaim.parse(key -> Fields.text(map, "data", key)))
-                            .orElse(NodeClaim.NONE);
+                            .orElseGet(() -> revoked(shared).claim(node));
             String uid =
                     objects.find(NODES, "", node)
                             .map(one -> Fields.text(one, "metadata", "uid"))
@@ -88,5 +93,12 @@ public final class NodeRevocation {
             parsed.put(node, known);
         }
         return Optional.of(known);
+    }
+
+    private RevokedNodes revoked(String name) {
+        return RevokedNodes.parse(
+                objects.find(CONFIG_MAPS, NodeClaim.NAMESPACE, name)
+                        .map(map -> Fields.text(map, "data", RevokedNodes.KEY))
+                        .orElse(""));
     }
 }

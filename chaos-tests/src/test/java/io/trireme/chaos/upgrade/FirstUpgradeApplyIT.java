@@ -49,7 +49,7 @@ final class FirstUpgradeApplyIT {
                 cluster.restart();
             }
             assertEquals(
-                    "The cluster version is 3.",
+                    "The cluster version is 4.",
                     cluster.trireme("upgrade finish").requireSuccess().out().strip());
 
             cluster.kubectl().run("get", "configmap", "kept").requireSuccess();

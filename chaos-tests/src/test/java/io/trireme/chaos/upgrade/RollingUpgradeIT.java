@@ -116,16 +116,16 @@ final class RollingUpgradeIT {
         try (var workload = Workload.start(cluster.endpoints(), NAMESPACE, "upgrade")) {
             long begun = System.nanoTime();
             upgrade.upgradeAll();
-            assertEquals(List.of(oldVersion, 3, 3, 3), upgrade.versions());
+            assertEquals(List.of(oldVersion, 4, 4, 4), upgrade.versions());
 
             upgrade.rollBack("server-1");
-            assertEquals(List.of(oldVersion, oldVersion, 3, 3), upgrade.versions());
+            assertEquals(List.of(oldVersion, oldVersion, 4, 4), upgrade.versions());
             assertFails(1, "upgrade these servers first: server-1", upgrade.finish());
 
             upgrade.upgrade("server-1");
             upgrade.finish().requireSuccess();
             long finished = System.nanoTime();
-            assertEquals(List.of(3, 3, 3, 3), upgrade.versions());
+            assertEquals(List.of(4, 4, 4, 4), upgrade.versions());
             await().atMost(RollingUpgrade.LIMIT)
                     .until(() -> workload.acknowledgedSince(finished) >= 10);
 
@@ -147,7 +147,7 @@ final class RollingUpgradeIT {
         Path config = cluster.folder().resolve(server).resolve("server.yaml");
         assertFails(
                 EXIT_DATA,
-                "another format (trireme-store 6)",
+                "another format (trireme-store 7)",
                 upgrade.release().run("server", "--config=" + config));
 
         cluster.trireme("store member remove", server).requireSuccess();

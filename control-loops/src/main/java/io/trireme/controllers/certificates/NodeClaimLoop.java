@@ -17,6 +17,7 @@ import io.trireme.controllers.loop.QueueLoop;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** Binds each claim to its Node, and revokes its certificates when that Node is deleted. */
 public final class NodeClaimLoop {
@@ -24,17 +25,27 @@ public final class NodeClaimLoop {
 
     private final Informer<ConfigMap> claims;
     private final Informer<Node> nodes;
+    private final BooleanSupplier compacts;
     private final LeaderTerm term;
 
-    private NodeClaimLoop(Informer<ConfigMap> claims, Informer<Node> nodes, LeaderTerm term) {
+    private NodeClaimLoop(
+            Informer<ConfigMap> claims,
+            Informer<Node> nodes,
+            BooleanSupplier compacts,
+            LeaderTerm term) {
+        this.compacts = compacts;
         this.claims = claims;
         this.nodes = nodes;
         this.term = term;
     }
 
+    /**
+     * @param compacts whether every server reads compacted claims
+     */
     public static ControlLoop of(
             RequiredInformers informers,
             Informer<Node> nodes,
+            BooleanSupplier compacts,
             int workers,
             MetricRegistry metrics) {
         WorkQueue<ObjectKey> queue = QueueLoop.queue(NAME, metrics);
@@ -50,19 +61,21 @@ public final class NodeClaimLoop {
                                         .ifPresent(queue::add)));
         nodes.addHandler(Handlers.each(node -> queue.add(ObjectKey.of(node))));
         return QueueLoop.of(
-                NAME, workers, queue, term -> new NodeClaimLoop(claims, nodes, term)::reconcile);
+                NAME,
+                workers,
+                queue,
+                term -> new NodeClaimLoop(claims, nodes, compacts, term)::reconcile);
     }
 
     private Optional<Duration> reconcile(ObjectKey node) throws InterruptedException {
-        var cached =
-                NodeClaimPlan.of(
-                        claims.find(StoredClaim.key(node.name())),
-                        nodes.find(node),
-                        term.clock().instant());
+        Optional<ConfigMap> object = claims.find(StoredClaim.key(node.name()));
+        var cached = NodeClaimPlan.of(object, nodes.find(node), term.clock().instant());
         if (!cached.current().equals(cached.stored())) {
             var claim = StoredClaim.read(term, node.name());
             claim.write(term, claim.plan().current());
+        } else if (cached.isCompactable() && compacts.getAsBoolean()) {
+            new ClaimCompaction(claims, term).move(node.name(), object.orElseThrow());
         }
-        return cached.findRetention();
+        return cached.findNextCheck();
     }
 }

@@ -21,7 +21,8 @@ import java.util.Optional;
  * </pre>
  *
  * A name without a Node goes to the last machine that asks, which revokes the others' certificates.
- * So an interrupted join can be repeated, and nobody can reserve a name unseen.
+ * So an interrupted join can be repeated, and nobody can reserve a name unseen. A claim that has
+ * been free for an hour is {@linkplain ClaimCompaction compacted}.
  *
  * @param nodeUid empty if there is no Node
  * @param kubeletVersion empty if no kubelet has reported on the Node
@@ -30,11 +31,20 @@ record NodeClaimPlan(NodeClaim stored, String nodeUid, String kubeletVersion, In
     /** Ends the version of an agent's kubelet, but not that of a hollow node or a stock kubelet. */
     private static final String AGENT_VERSION = "+trireme";
 
+    private static final Duration COMPACTION_DELAY = Duration.ofHours(1);
+
     static NodeClaimPlan of(Optional<ConfigMap> claim, Optional<Node> node, Instant now) {
-        return new NodeClaimPlan(
+        return of(
                 claim.map(ConfigMap::getData)
                         .map(data -> NodeClaim.parse(key -> data.getOrDefault(key, "")))
                         .orElse(NodeClaim.NONE),
+                node,
+                now);
+    }
+
+    static NodeClaimPlan of(NodeClaim claim, Optional<Node> node, Instant now) {
+        return new NodeClaimPlan(
+                claim,
                 node.map(one -> one.getMetadata().getUid()).orElse(""),
                 node.map(Node::getStatus)
                         .map(NodeStatus::getNodeInfo)
@@ -53,7 +63,7 @@ record NodeClaimPlan(NodeClaim stored, String nodeUid, String kubeletVersion, In
             claim = new NodeClaim(last.plusSeconds(1), last, "", "");
         }
         if (nodeUid.isEmpty()) {
-            return now.isBefore(expiry(claim)) ? claim : NodeClaim.NONE;
+            return hasExpired(claim, now) ? NodeClaim.NONE : claim;
         }
         // An agent that has joined without a claim gets one.
         if (claim.nodeUid().isEmpty()
@@ -72,6 +82,20 @@ record NodeClaimPlan(NodeClaim stored, String nodeUid, String kubeletVersion, In
         return nodeUid.isEmpty() && !current().equals(NodeClaim.NONE)
                 ? Optional.of(Duration.between(now, expiry(current())))
                 : Optional.empty();
+    }
+
+    /** Whether the stored claim only revokes, and its name has been free for a while. */
+    boolean isCompactable() {
+        return nodeUid.isEmpty()
+                && stored.nodeUid().isEmpty()
+                && !stored.isHeld()
+                && !hasExpired(stored, now)
+                && now.isAfter(stored.validFrom().plus(COMPACTION_DELAY));
+    }
+
+    /** The time after which a claim without a Node may have expired or become compactable. */
+    Optional<Duration> findNextCheck() {
+        return findRetention().map(left -> Collections.min(List.of(left, COMPACTION_DELAY)));
     }
 
     /** The reason why a request must not be granted automatically. */
@@ -137,6 +161,11 @@ record NodeClaimPlan(NodeClaim stored, String nodeUid, String kubeletVersion, In
 
     private Instant issueTime() {
         return now.minus(SigningPlan.BACKDATE).truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    /** Whether all certificates that the claim knows have expired. */
+    static boolean hasExpired(NodeClaim claim, Instant now) {
+        return !now.isBefore(expiry(claim));
     }
 
     private static Instant expiry(NodeClaim claim) {

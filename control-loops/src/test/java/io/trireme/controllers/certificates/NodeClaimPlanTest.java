@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.api.nodeclaim.NodeClaim;
+import io.trireme.api.nodeclaim.RevokedNodes;
 
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +44,31 @@ final class NodeClaimPlanTest {
         assertEquals(BOUND, NodeClaim.parse(data::get));
         assertEquals(NodeClaim.NONE, NodeClaim.parse(_ -> "damaged"));
         assertTrue(NodeClaim.configMapName("n".repeat(253)).length() <= 253);
+    }
+
+    @Test
+    void compactedFormatIsStable() {
+        String text = "a 2026-01-01T00:00:00Z\nb.example 2026-01-11T00:00:00Z\n";
+
+        var revoked = RevokedNodes.parse("damaged\n" + text);
+
+        assertEquals(text, revoked.text());
+        assertEquals(new NodeClaim(NOW, NOW.minusSeconds(1), "", ""), revoked.claim("b.example"));
+        assertEquals(NodeClaim.NONE, revoked.claim("c"));
+        assertEquals("trireme-revoked-nodes-10", RevokedNodes.configMapName("a"));
+    }
+
+    @Test
+    void onlyARevokedClaimWithoutANodeIsCompacted() {
+        var revoked = new NodeClaim(JOINED, JOINED.minusSeconds(1), "", "");
+
+        assertTrue(new NodeClaimPlan(revoked, "", "", NOW).isCompactable());
+        assertFalse(new NodeClaimPlan(revoked, "uid", "", NOW).isCompactable());
+        assertFalse(new NodeClaimPlan(revoked, "", "", JOINED.plusSeconds(60)).isCompactable());
+        assertFalse(new NodeClaimPlan(BOUND, "", "", NOW).isCompactable());
+        assertFalse(
+                new NodeClaimPlan(new NodeClaim(JOINED, JOINED, "", "joining"), "", "", NOW)
+                        .isCompactable());
     }
 
     @Test

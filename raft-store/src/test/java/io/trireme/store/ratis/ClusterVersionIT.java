@@ -42,7 +42,7 @@ class ClusterVersionIT {
         try (var group = group(Optional.empty(), 1).openAll()) {
             String id = group.ids().getFirst();
             awaitCurrent(group);
-            assertEquals("trireme-store 6", format(group, id));
+            assertEquals("trireme-store 7", format(group, id));
             assertEquals(CURRENT, backupVersion(group.store(id)));
             group.close(id);
             assertEquals(CURRENT, group.open(id).clusterVersion());
@@ -73,7 +73,7 @@ class ClusterVersionIT {
             group.store(follower).reportTrialWhile(() -> false);
             awaitOutcome(group, new VersionOutcome.Reached(CURRENT).toString());
             awaitCurrent(group);
-            assertEquals("trireme-store 6", format(group, follower));
+            assertEquals("trireme-store 7", format(group, follower));
 
             var planned = assertChanged(() -> leader.members().dryRun().remove(follower));
             assertEquals(2, planned.members().size());

@@ -361,7 +361,10 @@ public final class Server implements AutoCloseable {
         var roles =
                 new Roles.Parts(
                         config,
-                        controllerConfig,
+                        controllerConfig.compactingNodeClaimsIf(
+                                () ->
+                                        store.clusterVersion()
+                                                .isAtLeast(ClusterVersion.REVOKED_NODES)),
                         store.members(),
                         store::ping,
                         store.healthFeed(),
