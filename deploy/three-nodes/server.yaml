@@ -176,7 +176,7 @@ etcd-bind: 127.0.0.1:2379
 
 # The networks that the API server may connect to: kubelets (logs, exec, port-forward), proxied pods and Services,
 # webhooks and aggregated API servers. Cluster addresses can overlap real networks, so by default it connects
-# only to this machine and resolves no host names.
+# only to this machine and resolves no host names. The entry kubelets allows kubelets in any network.
 # allowed-destinations: [127.0.0.0/8, "::1/128", 192.0.2.0/24, 10.244.0.0/16]
 
 # The order in which a node's addresses are preferred for connecting to its kubelet. The API server presents

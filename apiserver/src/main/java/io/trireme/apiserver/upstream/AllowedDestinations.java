@@ -16,13 +16,19 @@ import java.util.stream.Collectors;
  * server's own machine can. Cluster addresses often overlap real networks, too. Immutable.
  */
 public final class AllowedDestinations {
+    /** The entry that allows a {@linkplain Destination#kubelet kubelet} in any network. */
+    public static final String KUBELETS = "kubelets";
+
     private static final AllowedDestinations LOOPBACK = of(List.of("127.0.0.0/8", "::1/128"));
     private static final String LOOPBACK_NAME = "localhost";
 
     private final List<IpRange> networks;
+    private final boolean kubelets;
     private final UnaryOperator<InetAddress> translation;
 
-    private AllowedDestinations(List<IpRange> networks, UnaryOperator<InetAddress> translation) {
+    private AllowedDestinations(
+            List<IpRange> networks, boolean kubelets, UnaryOperator<InetAddress> translation) {
+        this.kubelets = kubelets;
         this.translation = translation;
         this.networks = List.copyOf(networks);
     }
@@ -33,12 +39,17 @@ public final class AllowedDestinations {
     }
 
     /**
-     * @param networks such as {@code 10.0.0.0/8}, {@code fd00::/8} or single addresses
+     * @param networks such as {@code 10.0.0.0/8}, {@code fd00::/8}, single addresses or {@link
+     *     #KUBELETS}
      * @throws IllegalArgumentException if one is no network; the message names it
      */
     public static AllowedDestinations of(List<String> networks) {
         return new AllowedDestinations(
-                networks.stream().map(AllowedDestinations::network).toList(),
+                networks.stream()
+                        .filter(text -> !text.equals(KUBELETS))
+                        .map(AllowedDestinations::network)
+                        .toList(),
+                networks.contains(KUBELETS),
                 UnaryOperator.identity());
     }
 
@@ -53,11 +64,16 @@ public final class AllowedDestinations {
      * and may not name it. It is the translated address that must be allowed.
      */
     public AllowedDestinations translating(UnaryOperator<InetAddress> translation) {
-        return new AllowedDestinations(networks, translation);
+        return new AllowedDestinations(networks, kubelets, translation);
     }
 
     public boolean allows(InetAddress address) {
         return networks.stream().anyMatch(network -> network.holds(IpLiteral.fromInet(address)));
+    }
+
+    /** Loopback and link-local addresses belong to this machine, and so to no other's kubelet. */
+    public boolean allowsKubelet(InetAddress address) {
+        return allows(address) || (kubelets && IpLiteral.fromInet(address).isGlobalUnicast());
     }
 
     /**
@@ -65,13 +81,16 @@ public final class AllowedDestinations {
      * Where nothing but this machine is allowed no name is looked up, since that alone would call a
      * name server.
      *
-     * @param host a name or an address
      * @throws UnknownHostException the name means nothing
      * @throws DestinationRefusedException none of its addresses is in an allowed network
      */
-    List<InetAddress> resolve(String host) throws IOException {
+    List<InetAddress> resolve(Destination destination) throws IOException {
+        String host = destination.host();
         var addresses = addresses(host).stream().map(translation).toList();
-        var allowed = addresses.stream().filter(this::allows).toList();
+        var allowed =
+                addresses.stream()
+                        .filter(destination.kubelet() ? this::allowsKubelet : this::allows)
+                        .toList();
         if (allowed.isEmpty()) {
             throw new DestinationRefusedException(
                     addresses.stream()

@@ -9,8 +9,10 @@ import java.util.Optional;
  *
  * @param host a name or an IP address without brackets
  * @param tls empty: plain HTTP
+ * @param kubelet whether this is the kubelets' usual port, and {@code tls} requires a certificate
+ *     of the cluster's CA. A Node with a false address then gets nothing but a failed handshake
  */
-public record Destination(String host, int port, Optional<UpstreamTls> tls) {
+public record Destination(String host, int port, Optional<UpstreamTls> tls, boolean kubelet) {
     private static final int HTTP_PORT = 80;
     private static final int HTTPS_PORT = 443;
 
@@ -22,6 +24,10 @@ public record Destination(String host, int port, Optional<UpstreamTls> tls) {
         if (port < 1 || port > 65535) {
             throw new IllegalArgumentException("port " + port);
         }
+    }
+
+    public Destination(String host, int port, Optional<UpstreamTls> tls) {
+        this(host, port, tls, false);
     }
 
     public static Destination https(String host, int port, UpstreamTls tls) {

@@ -103,7 +103,7 @@ final class Dialer {
     private Dialed dialDirectly(Destination destination, Optional<Long> deadline)
             throws InterruptedIOException {
         UpstreamException failure = null;
-        for (InetAddress address : addresses(destination.host())) {
+        for (InetAddress address : addresses(destination)) {
             try {
                 var there = new InetSocketAddress(address, destination.port());
                 return dialAddress(destination, there, deadline);
@@ -114,14 +114,16 @@ final class Dialer {
         throw failure;
     }
 
-    private List<InetAddress> addresses(String host) {
+    private List<InetAddress> addresses(Destination destination) {
         try {
-            return config.allowed().resolve(host);
+            return config.allowed().resolve(destination);
         } catch (DestinationRefusedException e) {
             throw new UpstreamException(Reason.NOT_ALLOWED, "dial tcp: " + e.getMessage(), e);
         } catch (IOException e) {
             throw new UpstreamException(
-                    Reason.UNKNOWN_HOST, "dial tcp: lookup " + host + ": no such host", e);
+                    Reason.UNKNOWN_HOST,
+                    "dial tcp: lookup " + destination.host() + ": no such host",
+                    e);
         }
     }
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Optional;
 
 /** Which addresses may be called. */
 final class AllowedDestinationsTest {
@@ -41,7 +42,7 @@ final class AllowedDestinationsTest {
         assertFalse(AllowedDestinations.loopback().allows(IpLiteral.parse(address).orElseThrow()));
         assertThrows(
                 DestinationRefusedException.class,
-                () -> AllowedDestinations.loopback().resolve(address));
+                () -> AllowedDestinations.loopback().resolve(Destination.http(address, 80)));
     }
 
     @Test
@@ -49,7 +50,9 @@ final class AllowedDestinationsTest {
         var refused =
                 assertThrows(
                         DestinationRefusedException.class,
-                        () -> AllowedDestinations.loopback().resolve("10.96.0.10"));
+                        () ->
+                                AllowedDestinations.loopback()
+                                        .resolve(Destination.http("10.96.0.10", 80)));
         assertEquals(
                 "this API server may not call 10.96.0.10, only addresses in"
                         + " 127.0.0.0/8,::1/128 (allowed-destinations)",
@@ -61,10 +64,12 @@ final class AllowedDestinationsTest {
     void namesAreNotLookedUpWhereOnlyLoopbackIsAllowed() throws IOException {
         assertThrows(
                 DestinationRefusedException.class,
-                () -> AllowedDestinations.loopback().resolve("node.example.com"));
+                () ->
+                        AllowedDestinations.loopback()
+                                .resolve(Destination.http("node.example.com", 80)));
         assertEquals(
                 List.of(InetAddress.getLoopbackAddress()),
-                AllowedDestinations.loopback().resolve("localhost"));
+                AllowedDestinations.loopback().resolve(Destination.http("localhost", 80)));
     }
 
     @ParameterizedTest
@@ -72,5 +77,21 @@ final class AllowedDestinationsTest {
             strings = {"", "10.0.0.0/33", "10.0.0/8", "example.com", "10.0.0.0/x", "10.0.0.0/-1"})
     void whatIsNoNetworkIsRefused(String text) {
         assertThrows(IllegalArgumentException.class, () -> AllowedDestinations.of(List.of(text)));
+    }
+
+    @Test
+    void wordKubeletsAllowsOnlyKubeletsOfOtherMachines() throws IOException {
+        var allowed = AllowedDestinations.of(List.of("192.0.2.11/32", "kubelets"));
+        var kubelet = new Destination("198.51.100.7", 10250, Optional.empty(), true);
+
+        assertEquals(List.of(InetAddress.ofLiteral("198.51.100.7")), allowed.resolve(kubelet));
+        assertThrows(
+                DestinationRefusedException.class,
+                () -> allowed.resolve(Destination.http("198.51.100.7", 10250)));
+        assertThrows(
+                DestinationRefusedException.class,
+                () -> AllowedDestinations.of(List.of("192.0.2.11/32")).resolve(kubelet));
+        assertFalse(allowed.allowsKubelet(InetAddress.ofLiteral("127.0.0.1")));
+        assertFalse(allowed.allowsKubelet(InetAddress.ofLiteral("fe80::1")));
     }
 }

@@ -32,7 +32,8 @@ final class CheckFaultsIT {
 
     @BeforeAll
     static void up() throws Exception {
-        nodes = RealNodes.up(1, 2);
+        // As on rented machines, whose addresses share no network.
+        nodes = RealNodes.up(1, 2, "--set=allowed-destinations=10.244.0.0/16,kubelets");
     }
 
     @AfterAll

@@ -237,7 +237,7 @@ public final class Join {
             if (spec.agent() && !checked.allowedDestination()) {
                 checks.warn(
                         spec.address()
-                                + " is outside the servers' allowed-destinations, so logs and exec will fail on this node; add its network to that key on every server");
+                                + " is outside the servers' allowed-destinations, so logs and exec will fail on this node; add the entry kubelets, or its network, to that setting");
             }
             checks.requirePassed();
             return setup;

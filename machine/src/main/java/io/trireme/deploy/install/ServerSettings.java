@@ -1,6 +1,7 @@
 package io.trireme.deploy.install;
 
 import io.trireme.api.names.IpRange;
+import io.trireme.apiserver.upstream.AllowedDestinations;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigText;
 import io.trireme.deploy.config.HostPort;
@@ -87,7 +88,7 @@ final class ServerSettings {
         if (machine.runsPodNetwork()) {
             settings.requireOutside("cluster-cidr", subnet);
         }
-        // Nodes may be in other subnets of the same private network.
+        // Webhooks on the host's network may be in other subnets of the same private network.
         Stream<String> own =
                 Stream.concat(
                                 Stream.of(PrivateNetworks.widen(subnet)),
@@ -95,7 +96,10 @@ final class ServerSettings {
                         .map(IpRange::toString);
         settings.keys.putIfAbsent(
                 "allowed-destinations",
-                Stream.concat(own, destinations.stream()).distinct().toList());
+                Stream.of(own, destinations.stream(), Stream.of(AllowedDestinations.KUBELETS))
+                        .flatMap(entries -> entries)
+                        .distinct()
+                        .toList());
         return settings;
     }
 

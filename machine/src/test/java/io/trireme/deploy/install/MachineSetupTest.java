@@ -77,13 +77,14 @@ final class MachineSetupTest {
     @ParameterizedTest
     @CsvSource({
         "10.1.2.3, 10.1.2.3/32, 10.0.0.0/8, 10.244.0.0/16",
+        "192.0.2.11, 192.0.2.11/32, 192.0.2.11/32, 10.244.0.0/16",
         "192.0.2.11, 192.0.2.0/24, 192.0.2.0/24, 10.244.0.0/16",
         "2001:db8::11, 2001:db8::/64, 2001:db8::/64, fd00:10:244::/56"
     })
     void firstServerMayCallTheNodesNetworkAndThePods(
             String address, String subnet, String nodes, String pods) throws IOException {
         var config = first(address, subnet, Map.of());
-        assertEquals(List.of(nodes, pods), config.outgoing().allowed());
+        assertEquals(List.of(nodes, pods, "kubelets"), config.outgoing().allowed());
         assertEquals(new HostPort(address, 6443), config.apiAdvertise());
     }
 
@@ -101,7 +102,8 @@ final class MachineSetupTest {
                                 "id",
                                 pods)
                         .validate();
-        assertEquals(List.of("192.168.0.0/16", "10.0.0.0/8"), config.outgoing().allowed());
+        assertEquals(
+                List.of("192.168.0.0/16", "10.0.0.0/8", "kubelets"), config.outgoing().allowed());
         assertInvalid(
                 "overlaps",
                 () ->
@@ -134,7 +136,8 @@ final class MachineSetupTest {
                         "192.0.2.11",
                         "192.0.2.0/24",
                         Map.of("cluster-cidr", "10.32.0.0/12", "api-bind", "0.0.0.0:8443"));
-        assertEquals(List.of("192.0.2.0/24", "10.32.0.0/12"), config.outgoing().allowed());
+        assertEquals(
+                List.of("192.0.2.0/24", "10.32.0.0/12", "kubelets"), config.outgoing().allowed());
         assertEquals(8443, config.apiAdvertise().port());
     }
 

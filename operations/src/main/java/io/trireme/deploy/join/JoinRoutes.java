@@ -140,7 +140,7 @@ public final class JoinRoutes {
         return new Checked(
                 clock.millis(),
                 AllowedDestinations.of(config.outgoing().allowed())
-                        .allows(InetAddress.ofLiteral(address.canonical())),
+                        .allowsKubelet(InetAddress.ofLiteral(address.canonical())),
                 existing.isPresent(),
                 RunningBuild.read().running());
     }

@@ -1,5 +1,7 @@
 package io.trireme.deploy.config;
 
+import io.trireme.apiserver.upstream.AllowedDestinations;
+
 import java.util.List;
 
 /**
@@ -30,12 +32,12 @@ public record OutgoingSettings(List<String> allowed, List<String> kubeletAddress
     static OutgoingSettings load(Settings settings) {
         var allowed = settings.texts(ALLOWED).stream().map(String::strip).toList();
         for (String network : allowed) {
-            if (!network.matches(NETWORK)) {
+            if (!network.matches(NETWORK) && !network.equals(AllowedDestinations.KUBELETS)) {
                 throw new ConfigException(
                         ALLOWED
                                 + " has \""
                                 + network
-                                + "\", but must be networks such as 10.0.0.0/8 or fd00::/8");
+                                + "\", but must be networks such as 10.0.0.0/8 or fd00::/8, or the word kubelets");
             }
         }
         var types = settings.texts(ADDRESS_TYPES).stream().map(String::strip).toList();

@@ -13,6 +13,7 @@ import io.trireme.serving.client.ServerVerifier;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayList;
+import java.util.Optional;
 
 /** Finds the kubelets of nodes. */
 final class Kubelets {
@@ -52,10 +53,11 @@ final class Kubelets {
             requireRealNode(node);
         }
         String name = NodeAgentNames.kubeletName(node.path("metadata").path("name").asString(""));
-        return Destination.https(
+        return new Destination(
                 address(config, node),
                 port > 0 ? port : config.port(),
-                config.tls().withAlternativeName(name));
+                Optional.of(config.tls().withAlternativeName(name)),
+                port <= 0 || port == config.port());
     }
 
     /** A failure's message, with the remedy if the kubelet has no certificate of this cluster. */
