@@ -5,8 +5,8 @@ import io.trireme.node.linux.IpFamily;
 import java.util.List;
 
 /**
- * The rules that drop VXLAN packets which pods send to nodes, directly or through a Service. A node
- * would unwrap such a packet, and trust the source address inside.
+ * The rules that drop VXLAN packets which other machines or pods send to nodes, also through a
+ * Service. A node would unwrap such a packet, and trust the source address inside.
  */
 final class TunnelFilter {
     private static final String TUNNELED =
@@ -14,7 +14,7 @@ final class TunnelFilter {
 
     private TunnelFilter() {}
 
-    /** Commands for a flushed table that has the set {@code pods4} or {@code pods6} of a family. */
+    /** Commands for a flushed table that has the sets of pods and nodes of these families. */
     static String script(String table, List<IpFamily> families) {
         var script =
                 new StringBuilder(
@@ -31,6 +31,7 @@ final class TunnelFilter {
             script.append(
                     """
                     add rule $table tunnel-forward $tunneled %1$s daddr @pods%2$d accept
+                    add rule $table tunnel-input $tunneled %1$s saddr != @nodes%2$d drop
                     add rule $table tunnel %1$s saddr @pods%2$d drop
                     add rule $table tunnel %1$s daddr @pods%2$d drop
                     """

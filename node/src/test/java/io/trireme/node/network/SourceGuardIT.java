@@ -147,10 +147,11 @@ final class SourceGuardIT {
     }
 
     @Test
-    void nodesDoNotUnwrapAPodsVxlanPackets() throws Exception {
+    void nodesUnwrapOnlyTheVxlanPacketsOfNodes() throws Exception {
         TestHost neighbor = cluster.pod("neighbor", cluster.node(2));
         String inner = "10.244.3.99";
-        for (TestHost from : List.of(a, neighbor)) {
+        List<TestHost> senders = List.of(a, neighbor, cluster.outside());
+        for (TestHost from : senders) {
             from.namespace()
                     .ip(
                             """
@@ -164,11 +165,16 @@ final class SourceGuardIT {
         }
 
         for (int number : List.of(1, 2)) {
-            cluster.node(number).namespace().run("nft", "flush chain inet trireme-network tunnel");
+            cluster.node(number)
+                    .namespace()
+                    .run(
+                            "nft",
+                            "flush chain inet trireme-network tunnel; flush chain inet trireme-network tunnel-input");
         }
 
-        eventually().until(() -> arrives(a, inner, b, b.ipv4()));
-        eventually().until(() -> arrives(neighbor, inner, b, b.ipv4()));
+        for (TestHost from : senders) {
+            eventually().until(() -> arrives(from, inner, b, b.ipv4()));
+        }
     }
 
     private Path marker() {
