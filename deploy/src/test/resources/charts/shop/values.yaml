@@ -1,2 +1,3 @@
 tag: one
 extra: {}
+password: ""

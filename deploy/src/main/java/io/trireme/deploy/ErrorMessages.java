@@ -1,6 +1,8 @@
 package io.trireme.deploy;
 
 import io.trireme.api.text.TerminalText;
+import io.trireme.client.ApiClientException;
+import io.trireme.client.ApiUnreachableException;
 import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.node.linux.CommandException;
@@ -30,6 +32,8 @@ final class ErrorMessages {
             case RejectedException rejected -> rejected.getMessage();
             case UncheckedIOException wrapped -> of(wrapped.getCause());
             case CommandException failed -> failed.getMessage();
+            case ApiClientException failed -> failed.getMessage();
+            case ApiUnreachableException failed -> failed.getMessage();
             case AccessDeniedException denied ->
                     denied.getFile()
                             + ": permission denied; run it as the owner, or use another directory";

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.codahale.metrics.MetricRegistry;
+
 import io.trireme.api.codec.Json;
 import io.trireme.api.codec.YamlTrees;
 import io.trireme.client.ApiCall;
@@ -15,6 +17,11 @@ import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.store.StoreSettings;
+import io.trireme.node.linux.Commands;
+import io.trireme.store.Bytes;
+import io.trireme.store.Transaction;
+import io.trireme.store.ratis.RatisStore;
 
 import org.awaitility.core.ConditionFactory;
 
@@ -22,6 +29,7 @@ import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -73,6 +81,56 @@ final class AddonCluster implements AutoCloseable {
 
     void stop(String server) {
         servers.remove(server).close();
+    }
+
+    /** Restarts the only server with further keys, given as lines of a key and its value. */
+    void load(Path fixture) throws IOException {
+        stop("server-1");
+        try (var store =
+                RatisStore.open(
+                        StoreSettings.of(cluster.configuration("server-1")),
+                        new MetricRegistry())) {
+            for (String line : Files.readAllLines(fixture)) {
+                String[] entry = line.split(" ", 2);
+                eventually()
+                        .until(
+                                () ->
+                                        store.commit(
+                                                        Transaction.put(
+                                                                Bytes.utf8(entry[0]),
+                                                                Bytes.utf8(entry[1])))
+                                                .succeeded());
+            }
+        }
+        start("server-1");
+    }
+
+    /** Runs the real helm as the administrator, and returns its output. */
+    String helm(String... arguments) throws IOException, InterruptedException {
+        Path kubeconfig = cluster.folder().resolve("helm.kubeconfig");
+        var admin = cluster.admin();
+        Files.writeString(
+                kubeconfig,
+                """
+                clusters: [{name: a, cluster: {server: 'https://%s', certificate-authority: '%s'}}]
+                users: [{name: a, user: {client-certificate: '%s', client-key: '%s'}}]
+                contexts: [{name: a, context: {cluster: a, user: a}}]
+                """
+                        .formatted(
+                                cluster.layout().servers().getFirst().api(),
+                                admin.ca(),
+                                admin.certificate(),
+                                admin.key()));
+        var helm = List.of("helm", "--kubeconfig=" + kubeconfig, "--kube-context=a");
+        var cache = Map.of("KUBECACHEDIR", cluster.folder().resolve("cache").toString());
+        return new Commands(helm, cache, Integer.MAX_VALUE)
+                .run(List.of(arguments), "", Duration.ofMinutes(2));
+    }
+
+    String upgradeCheck() {
+        var command = new CommandRun();
+        var _ = command.run("upgrade", "check", "server-1", "--dir=" + cluster.folder());
+        return command.out.toString() + command.err;
     }
 
     ApiClient client() {

@@ -200,9 +200,9 @@ final class AddonsIT {
                                     + "---\n"
                                     + configMap("typo", "a").replace("\ndata", "\ndta"));
             assertContains("broken.yaml:6: ", cluster.addon(1, "add", broken + "", "--dry-run"));
-            assertContains("Nothing was changed", cluster.addon(1, "add", broken + ""));
+            assertContains("Nothing was changed", cluster.addon(1, "add", broken + "", "--yes"));
             assertFalse(cluster.addon(0, "list").contains("broken"));
-            cluster.addon(1, "add", broken + "", "--yes");
+            cluster.addon(1, "add", broken + "", "--yes", "--no-validate");
             cluster.addon(
                     0,
                     "add",
@@ -406,7 +406,12 @@ final class AddonsIT {
                         .formatted(cluster.get(path).at("/metadata/uid")));
         assertContains(
                 "image: Required value",
-                cluster.addon(1, "add", write("install.yaml", job.formatted("")) + "", "--yes"));
+                cluster.addon(
+                        1,
+                        "add",
+                        write("install.yaml", job.formatted("")) + "",
+                        "--yes",
+                        "--no-validate"));
         assertFalse(cluster.get(path).path("metadata").has("deletionTimestamp"));
 
         String changed = write("install.yaml", job.formatted("app:2")).toString();
@@ -444,7 +449,7 @@ final class AddonsIT {
     @Test
     void scriptMayAddFilesBeforeTheirNamespace() throws Exception {
         Path early = write("early.yaml", configMap("early, namespace: later", "a"));
-        cluster.addon(0, "add", early + "", "--yes", "--no-wait");
+        cluster.addon(0, "add", early + "", "--yes", "--no-wait", "--no-validate");
         cluster.create("/api/v1/namespaces/", "metadata: {name: later}");
 
         eventually().until(() -> cluster.exists("/api/v1/namespaces/later/configmaps/early"));

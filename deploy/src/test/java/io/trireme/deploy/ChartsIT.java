@@ -26,6 +26,10 @@ import tools.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 
 /** {@code addon add --chart} with the real helm. There are no nodes, so the tests end the pods. */
 @Tag("helm")
@@ -33,7 +37,9 @@ final class ChartsIT {
     private static final String CHART = "--chart=src/test/resources/charts/shop";
     private static final String SHOP = "/api/v1/namespaces/shop/";
     private static final String SETTINGS = SHOP + "configmaps/settings";
-    private static final String JOBS = "/apis/batch/v1/namespaces/shop/jobs";
+    private static final String CARTS =
+            "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/carts.example.com";
+    private static final String NOTES = "src/test/resources/charts/notes";
 
     @TempDir private static Path directory;
     private static final AddonCluster cluster = new AddonCluster();
@@ -41,6 +47,8 @@ final class ChartsIT {
     @BeforeAll
     static void start() throws IOException {
         cluster.start(directory, 1);
+        cluster.load(Path.of("src/test/resources/formats/charts-0.4.0.txt"));
+        eventually().until(() -> cluster.exists(maps("stored") + "notes"));
     }
 
     @AfterAll
@@ -49,58 +57,189 @@ final class ChartsIT {
     }
 
     @Test
-    void chartIsInstalledUpgradedAndRemovedWithEachHookRunOnce() throws Exception {
-        installsInTheOrderOfItsHooksAcrossARestart();
+    void chartIsInstalledUpgradedAndRemovedWithoutLosingData() throws Exception {
+        repeatsTheInstallHooksAfterAFailure();
         String password = secret("password");
 
-        stopsAtAFailedHookUntilTheCommandIsRepeated();
-        assertEquals(password, secret("password"));
+        assertContains(
+                "secret/login, from shop/templates/objects.yaml: password, url",
+                cluster.addon(78, "add", CHART, "--set=tag=two", "--yes"));
+        upgradesWithAPinnedPassword(password);
         assertEquals("db://" + password + "@two", secret("url"));
         assertTrue(cluster.exists(SHOP + "secrets/only-in-one"));
+        assertContains("pass them again", cluster.addon(78, "add", CHART, "--yes"));
 
         assertContains("--hooks runs it", cluster.addon(0, "remove", "shop", "--dry-run"));
-        cluster.addon(0, "remove", "shop", "--hooks", "--yes", "--no-wait");
+        var removal = inBackground(0, "remove", "shop", "--hooks", "--yes");
         JsonNode erase = awaitPod("erase");
         assertTrue(cluster.exists(SETTINGS));
         end(erase, 0);
-        eventually().until(() -> !cluster.addon(0, "list").contains("shop"));
-        assertFalse(cluster.exists(SETTINGS) || cluster.exists(SHOP + "secrets/only-in-one"));
+        assertContains("is removed", removal.get());
+        assertFalse(cluster.exists(SETTINGS) || cluster.helm("list", "-n=shop").contains("shop"));
+        assertEquals(password, secret("password"));
+        assertTrue(cluster.exists(CARTS) && cluster.exists(SHOP + "secrets/only-in-one"));
     }
 
-    private void installsInTheOrderOfItsHooksAcrossARestart() throws Exception {
-        cluster.addon(0, "add", CHART, "--version=1.0.0", "-n=shop", "--yes", "--no-wait");
+    private void repeatsTheInstallHooksAfterAFailure() throws Exception {
+        String[] install = {"add", CHART, "--version=1.0.0", "-n=shop", "--yes"};
+        var failing = inBackground(1, install);
         JsonNode migrate = awaitPod("migrate");
-        cluster.stop("server-1");
-        cluster.start("server-1");
-        assertEquals(migrate.at("/metadata/uid"), awaitPod("migrate").at("/metadata/uid"));
+        assertContains("another change of shop is in progress", cluster.addon(78, install));
+        end(migrate, 3);
+        assertContains("pre-install", failing.get());
+        awaitPhase("shop", "FAILED");
         assertFalse(cluster.exists(SETTINGS));
-        end(migrate, 0);
 
-        JsonNode seed = awaitPod("seed");
+        var repeated = inBackground(0, install);
+        end(awaitPod("migrate"), 0);
+        end(awaitPod("seed"), 0);
+        assertContains("is healthy", repeated.get());
         assertEquals(
                 "{'lookup':'Active','ownKind':'true','removedApi':'false','tag':'one'}",
                 cluster.get(SETTINGS).path("data").toString().replace('"', '\''));
-        assertFalse(cluster.exists(SHOP + "serviceaccounts/worker"));
-        end(seed, 0);
-
-        eventually().until(() -> cluster.get(JOBS).path("items").isEmpty());
-        assertContains("already has this change", cluster.addon(0, "add", CHART));
+        assertContains("shop-1.0.0", cluster.helm("list", "-n=shop"));
     }
 
-    private void stopsAtAFailedHookUntilTheCommandIsRepeated() throws Exception {
-        Path values = Files.writeString(directory.resolve("a,b.yaml"), "tag: two\r\n", UTF_16);
-        String[] upgrade = {"add", CHART, "-f=" + values, "--yes", "--no-wait"};
-        assertContains(
-                "data.password was generated, and keeps its value", cluster.addon(0, upgrade));
-        end(awaitPod("migrate"), 3);
-        awaitPhase("FAILED");
-        assertContains("exit code 3, see `kubectl logs -n shop migrate-", cluster.addon(0, "list"));
-        assertEquals("one", cluster.get(SETTINGS).at("/data/tag").asString());
-        assertContains("pass them again", cluster.addon(78, "add", CHART, "--yes"));
+    private void upgradesWithAPinnedPassword(String password) throws Exception {
+        Path chart = directory.resolve("shop");
+        try (var files = Files.walk(Path.of("src/test/resources/charts/shop"))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, directory.resolve(file.subpath(4, file.getNameCount())));
+            }
+        }
+        Path definition = chart.resolve("crds/carts.yaml");
+        Files.writeString(
+                definition,
+                Files.readString(definition)
+                        .replace("plural: carts", "plural: carts, shortNames: [crt]"));
+        Path values =
+                Files.writeString(
+                        directory.resolve("a,b.yaml"),
+                        "tag: two\r\npassword: '" + password + "'",
+                        UTF_16);
 
-        cluster.addon(0, upgrade);
+        var upgrade = inBackground(0, "add", "--chart=" + chart, "-f=" + values, "--yes");
         end(awaitPod("migrate"), 0);
-        awaitPhase("HEALTHY");
+        assertContains("it may hold a password", upgrade.get());
+        assertEquals("crt", cluster.get(CARTS).at("/spec/names/shortNames/0").asString());
+    }
+
+    @Test
+    void changeBesideAGeneratedValueIsRejectedOrApplied() throws Exception {
+        addNotes(0, "beside", "--set=host=old");
+
+        assertContains("--regenerate", addNotes(78, "beside", "--set=host=new"));
+        assertContains("@old", url("beside"));
+        addNotes(0, "beside", "--set=host=new", "--regenerate=configmap/notes");
+        assertContains("@new", url("beside"));
+
+        assertTrue(cluster.send("DELETE", maps("beside") + "notes", "").success());
+        awaitPhase("beside", "FAILED");
+    }
+
+    @Test
+    void takeoverOfAReleaseRemovesFieldsAndKeepsClaimsUntilAsked() throws Exception {
+        cluster.helm(
+                "install", "taken", NOTES, "-n=taken", "--create-namespace", "--set=password=a");
+        assertContains("pass them again", addNotes(78, "taken"));
+
+        addNotes(0, "taken", "--set=password=a", "--set=debug=false", "--set=claim=false");
+        assertFalse(deployment("taken").path("spec").toString().contains("SKIP_LOGIN"));
+        assertFalse(claim("taken").path("metadata").has("deletionTimestamp"));
+
+        assertContains("persistentvolumeclaim taken/notes was kept", cluster.addon(0, "list"));
+        assertContains(
+                "it belongs to the add-on taken",
+                cluster.addon(
+                        1,
+                        "add",
+                        "--chart=" + NOTES,
+                        "--name=second",
+                        "-n=taken",
+                        "--set=password=a",
+                        "--yes"));
+
+        cluster.addon(0, "remove", "taken", "--delete-data", "--yes");
+        assertFalse(cluster.exists("/api/v1/namespaces/taken/persistentvolumeclaims/notes"));
+        assertTrue(cluster.exists(maps("taken") + "pre-delete"));
+    }
+
+    @Test
+    void deleteDataDoesNotReachALaterRevisionOfTheUsersOwnHelm() throws Exception {
+        addNotes(0, "own", "--set=password=a", "--delete-data");
+        var keep =
+                call(
+                        "PATCH",
+                        "/api/v1/namespaces/own/persistentvolumeclaims/notes",
+                        "metadata: {annotations: {helm.sh/resource-policy: keep}}");
+        assertEquals(
+                200,
+                cluster.client()
+                        .call(keep.withHeader("content-type", "application/merge-patch+json"))
+                        .status());
+
+        cluster.helm("upgrade", "own", NOTES, "-n=own", "--set=password=a,claim=false");
+
+        eventually().until(() -> cluster.addon(0, "list").contains("own: Helm's revision is not"));
+        assertFalse(claim("own").path("metadata").has("deletionTimestamp"));
+    }
+
+    @Test
+    void unknownFieldIsAcceptedWhereHelmAcceptsIt() throws Exception {
+        var install =
+                new ArrayList<>(
+                        List.of(
+                                "install",
+                                "lax",
+                                NOTES,
+                                "-n=lax",
+                                "--create-namespace",
+                                "--set=password=a,extra.dta=a"));
+        if (!isHelm3()) {
+            install.add("--server-side=false");
+        }
+        cluster.helm(install.toArray(String[]::new));
+
+        addNotes(0, "lax", "--set=password=a", "--set=extra.dta=a", "--set=host=new");
+
+        assertContains("@new", url("lax"));
+    }
+
+    @Test
+    void storedChartBecomesHelmsFirstRevision() throws Exception {
+        awaitPhase("stored", "HEALTHY");
+        JsonNode before = deployment("stored");
+        JsonNode claim = claim("stored");
+        assertContains("pass them again", addNotes(78, "stored"));
+
+        addNotes(0, "stored", "--set=password=first");
+        assertEquals(before.at("/metadata/uid"), deployment("stored").at("/metadata/uid"));
+        assertEquals(before.path("spec"), deployment("stored").path("spec"));
+        assertFalse(deployment("stored").toString().contains("trireme"));
+        assertFalse(cluster.exists(maps("stored") + "pre-install"));
+        assertTrue(cluster.exists(maps("stored") + "pre-upgrade"));
+        assertContains("Handed over", cluster.helm("history", "stored", "-n=stored"));
+
+        addNotes(0, "stored", "--set=password=first", "--set=debug=false");
+        assertFalse(deployment("stored").path("spec").toString().contains("SKIP_LOGIN"));
+
+        cluster.addon(0, "remove", "stored", "--yes");
+        assertFalse(
+                cluster.exists(maps("stored") + "notes")
+                        || cluster.exists(maps("stored") + "pre-delete"));
+        assertEquals(claim.at("/metadata/uid"), claim("stored").at("/metadata/uid"));
+        assertFalse(claim("stored").path("metadata").has("deletionTimestamp"));
+    }
+
+    @Test
+    void storedChartWaitsForItsUnfinishedHookAndKeepsItsDeleteHook() throws Exception {
+        awaitPhase("halted", "FAILED");
+        assertFalse(cluster.exists(maps("halted") + "notes"));
+        assertContains("the chart halted has unfinished hooks", cluster.upgradeCheck());
+
+        cluster.addon(0, "remove", "halted", "--hooks", "--yes");
+
+        assertTrue(cluster.exists(maps("halted") + "pre-delete"));
     }
 
     @Test
@@ -109,13 +248,15 @@ final class ChartsIT {
         Path empty = Files.writeString(directory.resolve("empty.yaml"), "");
 
         assertRejected(78, "a tag is required", "--set=tag=");
-        assertRejected(1, ".dta", "--set=extra.dta=a");
+        if (!isHelm3()) {
+            assertRejected(1, ".dta", "--set=extra.dta=a");
+        }
         assertRejected(78, "has version 1.0.0, not 2", "--version=2");
         assertRejected(78, "tab.yaml: line 2", "-f=" + tab);
         assertRejected(78, "are empty", "-f=" + empty);
         assertRejected(2, "either FILE|DIR or --chart", "a.yaml");
         assertContains(
-                "needs Helm 3.17",
+                "need Helm 3.17",
                 assertThrows(ConfigException.class, () -> Helm.open(directory + "/helm"))
                         .getMessage());
 
@@ -128,6 +269,45 @@ final class ChartsIT {
         assertContains(
                 cause,
                 cluster.addon(exitCode, "add", CHART, "--name=bad", "-n=bad", "--yes", argument));
+    }
+
+    private static String addNotes(int exitCode, String name, String... arguments) {
+        var all =
+                new ArrayList<>(
+                        List.of(
+                                "add",
+                                "--chart=" + NOTES,
+                                "--name=" + name,
+                                "-n=" + name,
+                                "--yes"));
+        all.addAll(List.of(arguments));
+        return cluster.addon(exitCode, all.toArray(String[]::new));
+    }
+
+    private static Future<String> inBackground(int exitCode, String... arguments) {
+        var command = new FutureTask<>(() -> cluster.addon(exitCode, arguments));
+        Thread.ofVirtual().name("command").start(command);
+        return command;
+    }
+
+    private static boolean isHelm3() throws IOException, InterruptedException {
+        return cluster.helm("version", "--short").startsWith("v3");
+    }
+
+    private static String maps(String namespace) {
+        return "/api/v1/namespaces/" + namespace + "/configmaps/";
+    }
+
+    private static String url(String namespace) throws InterruptedException {
+        return cluster.get(maps(namespace) + "notes").at("/data/url").asString();
+    }
+
+    private static JsonNode deployment(String namespace) throws InterruptedException {
+        return cluster.get("/apis/apps/v1/namespaces/" + namespace + "/deployments/notes");
+    }
+
+    private static JsonNode claim(String namespace) throws InterruptedException {
+        return cluster.get("/api/v1/namespaces/" + namespace + "/persistentvolumeclaims/notes");
     }
 
     private static JsonNode awaitPod(String job) {
@@ -149,10 +329,10 @@ final class ChartsIT {
         assertEquals(200, cluster.client().call(patch).status());
     }
 
-    private static void awaitPhase(String phase) {
+    private static void awaitPhase(String addon, String phase) {
         eventually()
                 .until(
-                        () -> cluster.status("shop"),
+                        () -> cluster.status(addon),
                         one -> one.path("phase").asString().equals(phase));
     }
 

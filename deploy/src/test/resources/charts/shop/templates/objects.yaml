@@ -1,4 +1,4 @@
-{{- $password := randAlphaNum 16 }}
+{{- $password := .Values.password | default (randAlphaNum 16) }}
 apiVersion: v1
 kind: Secret
 metadata: {name: login}

@@ -27,7 +27,7 @@ import java.util.TreeMap;
         mixinStandardHelpOptions = true)
 public final class AddonCommand extends CommandGroup {
     private static final String DELETE_DATA =
-            "also delete CRDs, namespaces, claims and volumes, with all that they hold";
+            "also delete CRDs, namespaces, claims, volumes and a chart's Secrets, with all that they hold";
 
     @Mixin private ClusterTarget cluster;
 
@@ -46,8 +46,9 @@ public final class AddonCommand extends CommandGroup {
     @Command(
             name = "add",
             description = {
-                "Stores manifests or a Helm chart as an add-on, or updates that add-on, and waits until it is healthy.",
-                "The cluster applies them, repairs changes, and deletes the objects that a later version lacks."
+                "Adds manifests or a Helm chart as an add-on, or updates that add-on, and waits until it is healthy.",
+                "The cluster applies manifests, repairs changes, and deletes the objects that a later version lacks.",
+                "Your helm installs a chart."
             })
     int add(
             @Mixin AddonSource source,
@@ -65,10 +66,12 @@ public final class AddonCommand extends CommandGroup {
             return 0;
         }
         options.requireValid();
-        Change change = source.read(cluster, deleteData, options::note);
-        // A script may add files that only its later commands make valid.
-        boolean validate = !noValidate && (source.isChart() || !options.isUnattended());
-        return options.run(cluster, change.with(Change.VALIDATE, validate));
+        source.requireValid();
+        if (source.isChart()) {
+            return source.addChart(cluster, options, !noValidate, deleteData);
+        }
+        return options.run(
+                cluster, source.readFiles(cluster, deleteData).with(Change.VALIDATE, !noValidate));
     }
 
     @Command(
@@ -143,16 +146,18 @@ public final class AddonCommand extends CommandGroup {
         if (keepObjects && deleteData) {
             throw new ConfigException("pass --keep-objects or --delete-data, not both");
         }
-        if (hooks.orElse(false)) {
-            if (keepObjects) {
-                throw new ConfigException("pass --keep-objects or --hooks, not both");
-            }
-            requireUpgraded("--hooks", name);
+        if (keepObjects && hooks.orElse(false)) {
+            throw new ConfigException("pass --keep-objects or --hooks, not both");
         }
-        return options.run(
-                cluster,
-                Change.remove(name, keepObjects, deleteData)
-                        .with(Change.HOOKS, hooks.orElse(deleteData)));
+        options.requireValid();
+        try (var client = cluster.client(AddonOptions.VALIDATION_TIMEOUT)) {
+            var chart = AddonOptions.find(client, name).filter(AddonStatus::fromChart);
+            if (chart.isPresent() && !keepObjects) {
+                return new ChartChange(client, options, name, Optional.empty())
+                        .remove(cluster, chart.get(), deleteData, hooks.orElse(deleteData));
+            }
+        }
+        return options.run(cluster, Change.remove(name, keepObjects, deleteData));
     }
 
     @Command(
@@ -203,10 +208,7 @@ public final class AddonCommand extends CommandGroup {
         image.ifPresent(value -> given.put(IngressAddon.IMAGE, value.strip()));
         replicas.ifPresent(value -> given.put(IngressAddon.REPLICAS, value.strip()));
         external.ifPresent(value -> given.put(IngressAddon.EXTERNAL, value ? "true" : ""));
-        if (readTimeout.isPresent()) {
-            requireUpgraded("--read-timeout", name);
-            given.put(IngressAddon.READ_TIMEOUT, readTimeout.get().strip());
-        }
+        readTimeout.ifPresent(value -> given.put(IngressAddon.READ_TIMEOUT, value.strip()));
         return options.run(cluster, Change.enable(name, given));
     }
 
@@ -220,12 +222,6 @@ public final class AddonCommand extends CommandGroup {
                     boolean deleteData,
             @Mixin AddonOptions options)
             throws IOException, InterruptedException {
-        return options.run(cluster, Change.remove(name, false, deleteData));
-    }
-
-    private void requireUpgraded(String flag, String addon)
-            throws IOException, InterruptedException {
-        AddonRoutes.Context.requireUpgraded(
-                flag, AddonOptions.context(cluster, addon).outdatedServers());
+        return remove(name, deleteData, false, Optional.empty(), options);
     }
 }

@@ -8,7 +8,6 @@ import io.trireme.deploy.addons.AddonStatus.Phase;
 import io.trireme.deploy.addons.Change;
 import io.trireme.deploy.addons.IngressAddon;
 import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.admin.ClientErrorException;
 import io.trireme.deploy.status.StatusTable;
 import io.trireme.deploy.wait.Wait;
 
@@ -27,7 +26,7 @@ import java.util.function.Consumer;
 /** The options and the course of a command that changes an add-on. */
 final class AddonOptions {
     /** A dry run waits for webhooks, and large CRDs take seconds each. */
-    private static final Duration VALIDATION_TIMEOUT = Duration.ofMinutes(1);
+    static final Duration VALIDATION_TIMEOUT = Duration.ofMinutes(1);
 
     @Mixin private ChangeOptions options;
     @Mixin private Prompt prompt;
@@ -37,7 +36,7 @@ final class AddonOptions {
             paramLabel = "DURATION",
             converter = WaitOption.Converter.class,
             description =
-                    "how long to wait for the result; the cluster goes on afterwards (default: 5m)")
+                    "how long to wait for the result, and for each of a chart's hooks (default: 5m)")
     private Duration timeout = Duration.ofMinutes(5);
 
     @Mixin private ProgressDisplay display;
@@ -51,30 +50,23 @@ final class AddonOptions {
         options.requireValid();
     }
 
-    /** Whether the change is stored before anybody reads its plan. */
-    boolean isUnattended() {
-        return prompt.isAnswered() && !options.dryRun;
-    }
-
     void note(String line) {
         display.progress(line);
     }
 
-    static AddonRoutes.Context context(ClusterTarget cluster, String addon)
+    /** The time for each step of Helm, which has no way to wait for none. */
+    Duration timeout() {
+        return timeout.isZero() ? Duration.ofMinutes(5) : timeout;
+    }
+
+    static AddonRoutes.Context context(AdminClient client, String addon)
             throws IOException, InterruptedException {
-        try (AdminClient client = cluster.client()) {
-            return Retry.call(
-                    () ->
-                            client.post(
-                                    AddonRoutes.CONTEXT,
-                                    new AddonRoutes.Named(addon),
-                                    AddonRoutes.Context.class));
-        } catch (ClientErrorException e) {
-            if (!e.isUnknownRoute()) {
-                throw e;
-            }
-            return new AddonRoutes.Context(Optional.empty(), false, false, List.of("the servers"));
-        }
+        return Retry.call(
+                () ->
+                        client.post(
+                                AddonRoutes.CONTEXT,
+                                new AddonRoutes.Named(addon),
+                                AddonRoutes.Context.class));
     }
 
     /** Prints the plan, asks, stores the change and waits for it. Returns the exit code. */
@@ -82,7 +74,32 @@ final class AddonOptions {
         options.requireValid();
         try (AdminClient client = cluster.client();
                 AdminClient patient = cluster.client(VALIDATION_TIMEOUT)) {
-            Change.Plan plan = plan(change.flag(Change.VALIDATE, false) ? patient : client, change);
+            Change.Plan plan = plan(change.flag(Change.VALIDATE) ? patient : client, change);
+            return run(
+                    cluster,
+                    change,
+                    plan,
+                    () -> {
+                        String version = submit(client, change, plan.version());
+                        Consumer<String> out = options.noWait ? display::result : display::progress;
+                        out.accept(
+                                "Stored. The cluster goes on if you close this terminal; see `%s`."
+                                        .formatted(cluster.hint("addon list")));
+                        return version;
+                    });
+        }
+    }
+
+    /**
+     * @param work carries out the plan, and returns the add-on's new version
+     */
+    int run(
+            ClusterTarget cluster,
+            Change change,
+            Change.Plan plan,
+            Wait.Attempt<String, IOException> work)
+            throws IOException, InterruptedException {
+        try (AdminClient client = cluster.client()) {
             display.result("Cluster: " + cluster.name());
             print(change, plan);
             boolean invalid =
@@ -98,14 +115,10 @@ final class AddonOptions {
             String version = plan.version();
             if (plan.needed()) {
                 prompt.require("Apply this to " + cluster.name() + "?");
-                version = submit(client, change, plan);
-                Consumer<String> out = options.noWait ? display::result : display::progress;
-                out.accept(
-                        "Stored. The cluster goes on if you close this terminal; see `%s`."
-                                .formatted(cluster.hint("addon list")));
+                version = work.run();
             }
             Optional<AddonStatus> last =
-                    options.noWait ? find(client, change) : follow(client, change, version);
+                    options.noWait ? find(client, change.name()) : follow(client, change, version);
             display.report(new Report(plan, last));
             return options.noWait ? 0 : conclude(client, change, last);
         }
@@ -117,10 +130,9 @@ final class AddonOptions {
     }
 
     /** Returns the add-on's new version. */
-    static String submit(AdminClient client, Change change, Change.Plan plan)
+    static String submit(AdminClient client, Change change, String planned)
             throws IOException, InterruptedException {
-        var submission =
-                new Change.Submission(change, plan.version(), UUID.randomUUID().toString());
+        var submission = new Change.Submission(change, planned, UUID.randomUUID().toString());
         var _ = Retry.call(() -> client.post(AddonRoutes.ADDONS, submission, Listing.class));
         return submission.version();
     }
@@ -156,7 +168,7 @@ final class AddonOptions {
             throws IOException, InterruptedException {
         Wait wait = Wait.upTo(timeout);
         while (true) {
-            Optional<AddonStatus> found = find(client, change);
+            Optional<AddonStatus> found = find(client, change.name());
             if (found.map(one -> !one.version().equals(version)).orElse(!change.removes())) {
                 throw new IOException("another command has changed the add-on " + change.name());
             }
@@ -177,11 +189,37 @@ final class AddonOptions {
         }
     }
 
-    private static Optional<AddonStatus> find(AdminClient client, Change change)
+    static List<AddonStatus> list(AdminClient client) throws IOException, InterruptedException {
+        return Retry.call(() -> client.get(AddonRoutes.ADDONS, Listing.class)).addons();
+    }
+
+    /** Warnings of the hooks that release 0.4.0 has not finished, and later servers do not run. */
+    static List<String> unfinishedHooks(AdminClient client) throws InterruptedException {
+        try {
+            return client.get(AddonRoutes.ADDONS, Listing.class).addons().stream()
+                    .filter(
+                            addon ->
+                                    addon.findings().stream()
+                                            .anyMatch(
+                                                    one ->
+                                                            one.message()
+                                                                    .matches(
+                                                                            "(pre|post)-\\w+ hook: .*")))
+                    .map(
+                            addon ->
+                                    "the chart "
+                                            + addon.name()
+                                            + " has unfinished hooks; let them finish first, or repeat its `trireme addon` command after the upgrade")
+                    .toList();
+        } catch (IOException e) {
+            return List.of(
+                    "cannot find out whether a chart has unfinished hooks: " + e.getMessage());
+        }
+    }
+
+    static Optional<AddonStatus> find(AdminClient client, String name)
             throws IOException, InterruptedException {
-        return Retry.call(() -> client.get(AddonRoutes.ADDONS, Listing.class)).addons().stream()
-                .filter(one -> one.name().equals(change.name()))
-                .findFirst();
+        return list(client).stream().filter(one -> one.name().equals(name)).findFirst();
     }
 
     private int conclude(AdminClient client, Change change, Optional<AddonStatus> last)
@@ -201,13 +239,7 @@ final class AddonOptions {
                             + (phase == Phase.FAILED
                                     ? " has failed."
                                     : " is not done within --wait.")
-                            + (last.get().findings().stream()
-                                            .anyMatch(
-                                                    one ->
-                                                            one.message()
-                                                                    .endsWith(Finding.NOT_RETRIED))
-                                    ? ""
-                                    : " The cluster keeps trying."));
+                            + (last.get().fromChart() ? "" : " The cluster keeps trying."));
             return 1;
         }
         display.result(addon + " is healthy.");

@@ -1,10 +1,10 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.addons.AddonRoutes.Context;
+import io.trireme.deploy.addons.AddonStatus;
 import io.trireme.deploy.addons.Addons;
 import io.trireme.deploy.addons.Change;
+import io.trireme.deploy.addons.GeneratedValues;
 import io.trireme.deploy.addons.ManifestFiles;
-import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.helm.Helm;
 
@@ -14,8 +14,6 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-import tools.jackson.databind.JsonNode;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /** The arguments of {@code addon add} that say what to add: files or a chart. */
 final class AddonSource {
@@ -93,8 +90,8 @@ final class AddonSource {
             names = "--regenerate",
             paramLabel = "WHAT",
             description =
-                    "replace what the chart has generated: certificates, those of one object such as secret/NAME, or all")
-    private Optional<String> regenerate = Optional.empty();
+                    "let the chart replace the passwords that it has generated: those of an object such as secret/NAME, or all; may be repeated")
+    private List<String> regenerate = new ArrayList<>();
 
     /** Without a value and a chart, {@code --version} is the flag that every command has. */
     boolean asksForVersion() {
@@ -105,8 +102,7 @@ final class AddonSource {
         return reference.isPresent();
     }
 
-    Change read(ClusterTarget cluster, boolean deleteData, Consumer<String> say)
-            throws IOException, InterruptedException {
+    void requireValid() {
         require(files.isPresent() != reference.isPresent(), "pass either FILE|DIR or --chart");
         for (String flag : CHART_FLAGS) {
             require(
@@ -117,18 +113,13 @@ final class AddonSource {
         require(reference.filter(String::isBlank).isEmpty(), "--chart must not be empty");
         require(version.filter(String::isBlank).isEmpty(), "--version needs the chart's version");
         require(
-                regenerate.orElse("all").matches("all|certificates|[a-z]+/.+"),
-                "--regenerate must be certificates, KIND/NAME or all");
-        Change change =
-                files.isPresent()
-                        ? readFiles(files.get(), cluster, deleteData, say)
-                        : renderChart(cluster, deleteData, say);
-        return change.with(Change.DEFAULT_NAME, name.isEmpty());
+                regenerate.stream().allMatch(one -> one.matches("all|certificates|[a-z]+/.+")),
+                "--regenerate must be KIND/NAME or all");
     }
 
-    private Change readFiles(
-            Path source, ClusterTarget cluster, boolean deleteData, Consumer<String> say)
+    Change readFiles(ClusterTarget cluster, boolean deleteData)
             throws IOException, InterruptedException {
+        Path source = files.orElseThrow();
         boolean piped = source.toString().equals("-");
         if (piped && name.isEmpty()) {
             throw new ConfigException("manifests from the standard input need --name");
@@ -137,47 +128,42 @@ final class AddonSource {
         Addons.requireValidName(addon);
         ManifestFiles manifests =
                 piped ? ManifestFiles.read(System.in) : ManifestFiles.read(source);
-        Context context = AddonOptions.context(cluster, addon);
-        if (!context.outdatedServers().isEmpty()) {
-            say.accept(
-                    "Until all servers are upgraded, the plan may not validate fields, and --namespace must exist and be repeated.");
-        }
         String origin = piped ? "stdin" : source.toAbsolutePath().normalize().toString();
-        return Change.add(addon, origin, manifests.pack(namespace(context)), deleteData);
+        try (var client = cluster.client()) {
+            String target =
+                    namespace.or(AddonOptions.context(client, addon)::namespace).orElse("default");
+            return Change.add(addon, origin, manifests.pack(target), deleteData)
+                    .with(Change.DEFAULT_NAME, name.isEmpty());
+        }
     }
 
-    private Change renderChart(ClusterTarget cluster, boolean deleteData, Consumer<String> say)
+    /** Returns the exit code. */
+    int addChart(ClusterTarget cluster, AddonOptions options, boolean validate, boolean deleteData)
             throws IOException, InterruptedException {
         try (var helm = Helm.open("helm");
-                var client = cluster.client()) {
+                var client = cluster.client(AddonOptions.VALIDATION_TIMEOUT)) {
             addValues(helm);
             Helm.Chart chart = helm.fetch(reference.orElseThrow(), repository, version);
             String addon = name.orElse(chart.name());
-            Addons.requireValidName(addon);
-            Context context = AddonOptions.context(cluster, addon);
-            Context.requireUpgraded("--chart", context.outdatedServers());
-            String target = namespace(context);
-            boolean adopts = context.namespace().isEmpty() && hasRelease(client, addon, target);
-            requireContinuous(addon, context, adopts);
-            if (adopts) {
-                say.accept(
-                        "This upgrades Helm's release %1$s. Afterwards, make Helm forget it: kubectl delete secret -n %2$s -l owner=helm,name=%1$s"
-                                .formatted(addon, target));
+            var course = new ChartChange(client, options, addon, namespace);
+            if (course.state.hasValues() && values.isEmpty() && settings.isEmpty()) {
+                throw new ConfigException(
+                        "the earlier values of %s are not reused; pass them again, or -f /dev/null for the chart's defaults. Nothing was changed"
+                                .formatted(addon));
             }
+            var rendered = helm.render(chart, course.release, course.state.isInstalled());
+            var generated = new GeneratedValues(rendered.getLast(), regenerate);
             String manifests =
-                    helm.render(
-                            chart,
-                            new Helm.Release(addon, target, context.installed() || adopts),
-                            client);
+                    course.state.planUpdate(rendered.getFirst(), generated, hooks.orElse(true));
             // The reference is not stored, because a URL may hold a password.
-            return Change.add(
-                            addon,
-                            "chart " + chart.name() + " " + chart.version(),
-                            manifests,
-                            deleteData)
-                    .with(Change.ADOPTS_RELEASE, adopts)
-                    .with(Change.HOOKS, hooks.orElse(true))
-                    .with(Change.REGENERATE, regenerate.orElse(""));
+            String source = AddonStatus.CHART + chart.name() + " " + chart.version();
+            Change change =
+                    Change.add(addon, source, manifests, deleteData)
+                            .with(Change.DEFAULT_NAME, name.isEmpty())
+                            // Where Helm patches, it accepts objects that the dry run's apply
+                            // rejects.
+                            .with(Change.VALIDATE, validate && helm.isServerSide(course.state));
+            return course.add(cluster, helm, chart, change, hooks.orElse(true));
         }
     }
 
@@ -201,37 +187,6 @@ final class AddonSource {
             helm.addValues(file.toString(), content);
         }
         settings.forEach(helm::set);
-    }
-
-    /** Rejects two commands that would destroy nothing in Helm, but would here. */
-    private void requireContinuous(String addon, Context context, boolean adopts) {
-        if ((context.hasValues() || adopts) && values.isEmpty() && settings.isEmpty()) {
-            throw new ConfigException(
-                    "the earlier values of %s are not reused; pass them again, or -f /dev/null for the chart's defaults. Nothing was changed"
-                            .formatted(addon));
-        }
-        if (name.isEmpty()
-                && context.namespace().filter(old -> !old.equals(namespace(context))).isPresent()) {
-            throw new ConfigException(
-                    "the add-on %1$s is in the namespace %2$s. Pass --name with another name for a second copy, or --name %1$s to move it. Nothing was changed"
-                            .formatted(addon, context.namespace().get()));
-        }
-    }
-
-    private static boolean hasRelease(AdminClient client, String release, String namespace)
-            throws IOException, InterruptedException {
-        String secrets =
-                "/api/v1/namespaces/"
-                        + namespace
-                        + "/secrets?labelSelector=owner%3Dhelm,status%3Ddeployed,name%3D"
-                        + release;
-        return !Retry.call(() -> client.get(secrets, JsonNode.class)).path("items").isEmpty();
-    }
-
-    private String namespace(Context context) {
-        String chosen = namespace.or(context::namespace).orElse("default");
-        Addons.requireValidNamespace(chosen);
-        return chosen;
     }
 
     private void require(boolean condition, String message) {

@@ -56,7 +56,7 @@ final class InitAddons {
                         continue;
                     }
                     if (plan.needed()) {
-                        var _ = AddonOptions.submit(client, change, plan);
+                        var _ = AddonOptions.submit(client, change, plan.version());
                     }
                 } catch (IOException e) {
                     throw new IOException(

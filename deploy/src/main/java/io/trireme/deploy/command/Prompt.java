@@ -24,10 +24,6 @@ final class Prompt {
         return Optional.ofNullable(System.console()).filter(Console::isTerminal);
     }
 
-    boolean isAnswered() {
-        return yes;
-    }
-
     boolean canConfirm() {
         return yes || findTerminal().isPresent();
     }

@@ -128,6 +128,8 @@ final class UpgradeApplyCommand implements Callable<Integer> {
             for (String warning : new FailoverCheck(client.api()).upgradeWarnings()) {
                 operation.display().progress("warning: " + warning);
             }
+            AddonOptions.unfinishedHooks(client)
+                    .forEach(warning -> operation.display().progress("warning: " + warning));
 
             return operation.run(
                     parent.cluster(),

@@ -73,10 +73,11 @@ public final class UpgradeCommand extends CommandGroup {
             check = UpgradeCheck.of(server, reader.readWithAvailability());
         }
         var notes = new ArrayList<>(check.notes());
-        if (check.safe()) {
-            try (var client = cluster.client(timeout.orElse(TIMEOUT))) {
+        try (var client = cluster.client(timeout.orElse(TIMEOUT))) {
+            if (check.safe()) {
                 notes.addAll(new FailoverCheck(client.api()).upgradeWarnings());
             }
+            notes.addAll(AddonOptions.unfinishedHooks(client));
         }
         if (output.isJson()) {
             record Report(String server, boolean safe, List<String> problems, List<String> notes) {}

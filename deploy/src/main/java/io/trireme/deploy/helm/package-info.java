@@ -1,5 +1,5 @@
 /**
- * The rendering of charts by the user's {@code helm}, on the command's machine. Helm gets no
- * credentials and changes nothing: the servers apply its output as an add-on.
+ * The user's {@code helm}, which runs on the command's machine. It gets no credentials, and reaches
+ * the cluster only through a proxy that keeps it from deleting data.
  */
 package io.trireme.deploy.helm;

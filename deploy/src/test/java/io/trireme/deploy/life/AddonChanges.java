@@ -14,7 +14,6 @@ import io.trireme.deploy.addons.Addons;
 import io.trireme.deploy.addons.Change;
 import io.trireme.deploy.addons.ManifestFiles;
 import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.status.ServerReleases;
 import io.trireme.deploy.wait.Wait;
 
 import java.io.ByteArrayInputStream;
@@ -61,8 +60,7 @@ final class AddonChanges implements Feature {
                         server.objects(),
                         BuiltInKinds::definitions,
                         () -> new ApiClient(server.transport()),
-                        Optional.empty(),
-                        () -> new ServerReleases(List.of(), List.of()));
+                        Optional.empty());
         server.addRoutes(new AddonRoutes(addons)::before);
         server.sources().add(addons);
         server.whenReady(() -> server.own(addons.start(server::leads)));

@@ -5,7 +5,6 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.User;
-import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.operations.JsonRoute;
 
 import java.io.IOException;
@@ -32,24 +31,18 @@ public record AddonRoutes(Addons addons) {
     /**
      * The facts that a command needs before it reads files or renders a chart.
      *
-     * @param installed whether the next change is an upgrade
-     * @param hasValues whether its chart was rendered with values
-     * @param outdatedServers those that run release 0.3.0
+     * @param installed whether it exists, and no install hook is unfinished
+     * @param hasValues whether release 0.4.0 rendered its chart with values
+     * @param outdatedServers always empty; the command of release 0.4.0 requires it
+     * @param manifests packed; empty text for a Helm release or none, and absent in the response of
+     *     release 0.4.0
      */
     public record Context(
             Optional<String> namespace,
             boolean installed,
             boolean hasValues,
-            List<String> outdatedServers) {
-        /** Rejects a feature that such servers would ignore. */
-        public static void requireUpgraded(String feature, List<String> outdatedServers) {
-            if (!outdatedServers.isEmpty()) {
-                throw new RejectedException(
-                        "%s needs a newer build on %s; run `trireme upgrade apply` first. Nothing was changed"
-                                .formatted(feature, String.join(", ", outdatedServers)));
-            }
-        }
-    }
+            List<String> outdatedServers,
+            Optional<String> manifests) {}
 
     /** All add-ons, by name. */
     public record Listing(List<AddonStatus> addons) {}

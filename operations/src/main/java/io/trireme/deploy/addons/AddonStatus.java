@@ -22,6 +22,14 @@ public record AddonStatus(
         List<Finding> findings,
         List<String> kept,
         Map<String, String> options) {
+    /** The beginning of a chart's source. */
+    public static final String CHART = "chart ";
+
+    /** Whether it is a Helm release, or a chart that release 0.4.0 stored. */
+    public boolean fromChart() {
+        return source.startsWith(CHART);
+    }
+
     /** The state of an add-on or of one object, the worst first. */
     public enum Phase {
         FAILED,
@@ -36,8 +44,9 @@ public record AddonStatus(
      * @param file empty, with line 0, if it is not about a manifest
      */
     public record Finding(Phase phase, String file, int line, String object, String message) {
-        /** The end of a failed hook's message. */
-        public static final String NOT_RETRIED = "; it is not retried until you repeat the command";
+        /** The message once a chart's CRDs are established, until the command has run Helm. */
+        public static final String AWAITS_HELM =
+                "Helm has not finished; if the command was interrupted, repeat it";
 
         private static final int MESSAGE_LENGTH_MAX = 1_000;
 

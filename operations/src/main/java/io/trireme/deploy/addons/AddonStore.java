@@ -32,8 +32,9 @@ import java.util.TreeMap;
 
 /**
  * The add-ons' keys in the store. Each add-on has three: its spec and its manifests, which the
- * operator writes together, and its state, which the leader writes. A chart also has a queue of
- * hooks, which both write. All are encrypted, since errors and digests can reveal a Secret too.
+ * operator writes together, and its state, which the leader writes. A chart that release 0.4.0
+ * stored also has a queue of hooks. All are encrypted, since errors and digests can reveal a Secret
+ * too.
  */
 record AddonStore(Store store) {
     private static final String PREFIX = Encryption.LIKE_SECRETS + "addons:";
@@ -72,6 +73,14 @@ record AddonStore(Store store) {
         boolean removes() {
             return action == Action.REMOVE || action == Action.FORGET;
         }
+
+        boolean isRelease() {
+            return !releaseNamespace().isEmpty();
+        }
+
+        String releaseNamespace() {
+            return options.getOrDefault(Change.HELM_NAMESPACE, "");
+        }
     }
 
     /**
@@ -104,6 +113,8 @@ record AddonStore(Store store) {
     record Stored<T>(T value, Revision revision) {}
 
     private record Packed(String manifests) {}
+
+    private record HookQueue(String version, List<String> events) {}
 
     /** Waits until this server has every write that was acknowledged before. */
     void catchUp() {
@@ -169,48 +180,26 @@ record AddonStore(Store store) {
         return new Stored<>(states, claims);
     }
 
-    /** {@link HookQueue#NONE} unless the queue is readable, and belongs to that version. */
-    Stored<HookQueue> hooks(String name, String version) {
-        Optional<KeyValue> entry = find(key(HOOKS, name), Consistency.LINEARIZABLE);
-        return new Stored<>(
-                entry.flatMap(one -> decode(one, HookQueue.class))
-                        .filter(queue -> queue.version().equals(version))
-                        .orElse(HookQueue.NONE),
-                entry.map(KeyValue::modified).orElse(Revision.ZERO));
+    /** The events, such as {@code pre-upgrade}, that release 0.4.0 has not finished for a spec. */
+    List<String> unfinishedEvents(String name, Spec spec) {
+        return find(key(HOOKS, name), Consistency.LINEARIZABLE)
+                .flatMap(entry -> decode(entry, HookQueue.class))
+                .filter(queue -> queue.version().equals(spec.version()))
+                .map(HookQueue::events)
+                .orElse(List.of());
     }
 
-    /** Returns the new revision, or nothing if the fence or the queue was no longer current. */
-    Optional<Revision> writeHooks(Fence fence, String name, Stored<HookQueue> next) {
-        var outcome =
-                store.commitOverQuota(
-                        new Transaction(
-                                List.of(
-                                        holds(fence),
-                                        new Compare.ModRevision(key(HOOKS, name), next.revision())),
-                                List.of(put(key(HOOKS, name), next.value())),
-                                List.of()));
-        return outcome.succeeded() ? Optional.of(outcome.revision()) : Optional.empty();
-    }
-
-    /** Returns whether the spec and the queue still had the given revisions. */
-    boolean submit(String name, Revision specBefore, Revision hooksBefore, Draft draft) {
-        Spec spec = draft.spec();
-        var writes = new ArrayList<>(List.of(put(key(SPEC, name), spec)));
-        writes.add(
-                draft.hooks().equals(HookQueue.NONE)
-                        ? delete(HOOKS, name)
-                        : put(key(HOOKS, name), draft.hooks()));
-        if (!spec.removes()) {
-            writes.add(put(key(MANIFESTS, name), new Packed(draft.manifests())));
-        } else if (spec.digest().isEmpty()) {
-            writes.add(delete(MANIFESTS, name));
-        }
+    /** Returns whether the spec still had the given revision. */
+    boolean submit(String name, Revision before, Spec spec, String manifests) {
         var transaction =
                 new Transaction(
+                        List.of(new Compare.ModRevision(key(SPEC, name), before)),
                         List.of(
-                                new Compare.ModRevision(key(SPEC, name), specBefore),
-                                new Compare.ModRevision(key(HOOKS, name), hooksBefore)),
-                        writes,
+                                put(key(SPEC, name), spec),
+                                delete(HOOKS, name),
+                                spec.removes()
+                                        ? delete(MANIFESTS, name)
+                                        : put(key(MANIFESTS, name), new Packed(manifests))),
                         List.of());
         return (spec.removes() ? store.commitOverQuota(transaction) : store.commit(transaction))
                 .succeeded();

@@ -6,6 +6,7 @@ import io.trireme.client.Fence;
 import io.trireme.deploy.addons.AddonStatus.Finding;
 import io.trireme.deploy.addons.AddonStatus.Phase;
 import io.trireme.deploy.addons.AddonStore.Entry;
+import io.trireme.deploy.addons.AddonStore.Spec;
 import io.trireme.deploy.addons.AddonStore.State;
 import io.trireme.deploy.addons.AddonStore.Stored;
 import io.trireme.deploy.addons.Applier.Target;
@@ -49,7 +50,6 @@ final class AddonSync {
     private final List<ObjectRef> kept = new ArrayList<>();
     private Stored<State> stored;
     private boolean errors;
-    private boolean updatesChart;
 
     /** Whether an object that was applied is not healthy yet. */
     private boolean starting;
@@ -83,16 +83,6 @@ final class AddonSync {
 
     /** Returns whether all manifests are applied. */
     boolean apply(List<Manifest> manifests, String namespace) throws InterruptedException {
-        boolean applied = applyFirst(manifests, namespace);
-        if (applied) {
-            parts.applier().retain(wanted.keySet());
-        }
-        return applied;
-    }
-
-    /** As {@link #apply}, for some of the manifests that it will get. */
-    boolean applyFirst(List<Manifest> manifests, String namespace) throws InterruptedException {
-        wanted.clear();
         for (Stage stage : Stage.values()) {
             var targets = new ArrayList<Target>();
             for (Manifest manifest : manifests) {
@@ -101,7 +91,7 @@ final class AddonSync {
                 }
             }
             int before = findings.size();
-            applyAll(claim(targets));
+            applyAll(claim(targets), parts.applier()::ensure);
             // Later stages need the kinds that this one defines.
             if (errors || (stage == Stage.DEFINITIONS && findings.size() > before)) {
                 contestRest(manifests, namespace);
@@ -109,6 +99,32 @@ final class AddonSync {
             }
         }
         return true;
+    }
+
+    /**
+     * Claims the objects of a Helm release.
+     *
+     * @param deployed whether they should all be healthy
+     */
+    void observe(List<Manifest> manifests, String namespace, boolean deployed)
+            throws InterruptedException {
+        var targets = new ArrayList<Target>();
+        for (Manifest manifest : manifests) {
+            if (deployed
+                    || parts.client()
+                            .findResource(manifest.apiVersion(), manifest.written().kind())
+                            .isPresent()) {
+                findTarget(manifest, namespace)
+                        .filter(target -> wanted.putIfAbsent(target.object(), manifest) == null)
+                        .ifPresent(targets::add);
+            }
+        }
+        applyAll(
+                claim(targets),
+                (target, _) -> {
+                    Health health = parts.applier().observe(target);
+                    return deployed ? health : Health.HEALTHY;
+                });
     }
 
     /** Objects of stages that were not reached can be handed over too, instead of being pruned. */
@@ -139,7 +155,8 @@ final class AddonSync {
     }
 
     /** Records an error if the kind is not served. */
-    Optional<Target> findTarget(Manifest manifest, String namespace) throws InterruptedException {
+    private Optional<Target> findTarget(Manifest manifest, String namespace)
+            throws InterruptedException {
         ObjectRef written = manifest.written();
         Optional<Resource> resource;
         try {
@@ -196,14 +213,18 @@ final class AddonSync {
         return targets.stream().filter(target -> inventory.containsKey(target.object())).toList();
     }
 
-    private void applyAll(List<Target> targets) throws InterruptedException {
+    private interface Action {
+        Health take(Target target, boolean appliedBefore) throws InterruptedException;
+    }
+
+    private void applyAll(List<Target> targets, Action action) throws InterruptedException {
         for (Target target : targets) {
             requireCurrent();
             Manifest manifest = target.manifest();
             ObjectRef object = target.object();
             try {
                 boolean applied = inventory.get(object).digest().equals(manifest.digest());
-                Health health = parts.applier().ensure(target, applied);
+                Health health = action.take(target, applied);
                 inventory.put(object, new Entry(object, manifest.apiVersion(), manifest.digest()));
                 if (!health.equals(Health.HEALTHY)) {
                     findings.add(Finding.of(manifest, object, health));
@@ -219,16 +240,9 @@ final class AddonSync {
         }
     }
 
-    /** Spares a chart's Secrets, and objects that have become hooks, in {@link #prune}. */
-    void spare(Bundle bundle) {
-        updatesChart = bundle.chart().isPresent();
-        inventory
-                .keySet()
-                .removeIf(object -> !wanted.containsKey(object) && bundle.hasHook(object));
-    }
-
     /** Deletes what the manifests no longer have. A stage is gone before the one below begins. */
-    void prune(boolean deleteData) throws InterruptedException {
+    void prune(Spec spec) throws InterruptedException {
+        parts.applier().retain(wanted.keySet());
         List<Entry> leftovers =
                 inventory.values().stream()
                         .filter(entry -> !wanted.containsKey(entry.object()))
@@ -237,13 +251,14 @@ final class AddonSync {
             return;
         }
         Map<String, State> others = parts.store().otherStates(name).value();
+        var pruner = new Pruner(name, spec, parts.client(), parts.reader());
         int before = findings.size();
         for (Stage stage : List.of(Stage.values()).reversed()) {
             for (Entry entry : leftovers) {
                 if (Stage.of(entry.object()) == stage) {
                     requireCurrent();
                     try {
-                        prune(entry, others, deleteData);
+                        prune(entry.object(), pruner.inspect(entry, others));
                     } catch (ApiClientException e) {
                         error(Finding.of(entry.object().toString(), healthAfter(e)));
                         return;
@@ -256,12 +271,7 @@ final class AddonSync {
         }
     }
 
-    private void prune(Entry entry, Map<String, State> others, boolean deleteData)
-            throws InterruptedException {
-        ObjectRef object = entry.object();
-        Optional<Leftover> found =
-                new Pruner(parts.ownership(), parts.client(), parts.reader(), updatesChart)
-                        .inspect(entry, others, deleteData);
+    private void prune(ObjectRef object, Optional<Leftover> found) throws InterruptedException {
         switch (found.map(one -> one.decision().fate()).orElse(Ownership.Fate.RELEASE)) {
             case RELEASE -> inventory.remove(object);
             case KEEP -> kept.add(object);
@@ -323,7 +333,7 @@ final class AddonSync {
         stored = new Stored<>(next, revision.orElseThrow(OutdatedException::new));
     }
 
-    void requireCurrent() {
+    private void requireCurrent() {
         if (superseded.getAsBoolean()) {
             throw new OutdatedException();
         }
@@ -333,12 +343,12 @@ final class AddonSync {
         findings.add(finding);
     }
 
-    void error(Finding finding) {
+    private void error(Finding finding) {
         findings.add(finding);
         errors = true;
     }
 
-    Health healthAfter(ApiClientException e) {
+    private Health healthAfter(ApiClientException e) {
         boolean mayPass =
                 (e.code() >= 500 && !Validator.isSchemaError(e))
                         || e.isConflict()

@@ -4,7 +4,6 @@ import io.trireme.api.GroupVersionKind;
 import io.trireme.api.text.Sha256;
 import io.trireme.deploy.addons.AddonStatus.Phase;
 import io.trireme.deploy.addons.AddonStore.Spec;
-import io.trireme.deploy.addons.AddonStore.Stored;
 import io.trireme.deploy.addons.AddonSync.OutdatedException;
 import io.trireme.deploy.addons.Change.Action;
 import io.trireme.deploy.config.ConfigException;
@@ -32,11 +31,10 @@ final class AddonWorker {
     /** The longest pause while objects only need time. */
     private static final Duration PAUSE_WAITING = Duration.ofSeconds(2);
 
-    private static final Stored<HookQueue> NO_HOOKS = new Stored<>(HookQueue.NONE, Revision.ZERO);
-
     private final String name;
     private final AddonSync.Parts parts;
     private final Predicate<GroupVersionKind> served;
+    private final ReleaseObserver release = new ReleaseObserver();
     private final Semaphore wakeUps = new Semaphore(0);
     private final Thread thread;
     private volatile Spec latest;
@@ -116,8 +114,8 @@ final class AddonWorker {
         try {
             if (!spec.removes()) {
                 apply(pass, spec);
-            } else if (spec.action() == Action.REMOVE) {
-                remove(pass, spec);
+            } else if (spec.action() == Action.REMOVE && !awaitsHook(pass, spec)) {
+                pass.prune(spec);
             }
         } catch (ConfigException e) {
             pass.fail(e.getMessage());
@@ -150,15 +148,11 @@ final class AddonWorker {
 
     private void apply(AddonSync pass, Spec spec) throws InterruptedException {
         Bundle current = bundle(spec);
-        var hooks =
-                new HookRunner(
-                        parts, pass, current, current.chart().isPresent() ? hooks(spec) : NO_HOOKS);
-        if (hooks.runBefore() && pass.apply(current.select(served), current.namespace())) {
-            pass.spare(current);
-            pass.prune(spec.deleteData());
-            // As in Helm, these do not wait for the workloads, which may be waiting for them.
-            if (!pass.hasErrors()) {
-                hooks.runAfter();
+        if (!awaitsHook(pass, spec) && pass.apply(current.select(served), current.namespace())) {
+            if (spec.isRelease()) {
+                release.sync(parts, pass, spec);
+            } else {
+                pass.prune(spec);
             }
         }
         current.findMissingKinds(served)
@@ -169,28 +163,25 @@ final class AddonWorker {
                                                 "", new Health(Phase.HEALTHY, text))));
     }
 
-    private void remove(AddonSync pass, Spec spec) throws InterruptedException {
-        Stored<HookQueue> queue = spec.digest().isEmpty() ? NO_HOOKS : hooks(spec);
-        if (queue.value().events().isEmpty()) {
-            pass.prune(spec.deleteData());
-            return;
+    /**
+     * Reports the hooks that release 0.4.0 left unfinished, and returns whether one of them has to
+     * run before the objects change.
+     */
+    private boolean awaitsHook(AddonSync pass, Spec spec) {
+        if (spec.digest().isEmpty() || bundle(spec).hooks().isEmpty()) {
+            return false;
         }
-        var hooks = new HookRunner(parts, pass, bundle(spec), queue);
-        if (hooks.runBefore()) {
-            pass.prune(spec.deleteData());
-            if (pass.phase() == Phase.HEALTHY) {
-                hooks.runAfter();
+        for (String event : parts.store().unfinishedEvents(name, spec)) {
+            if (!Hook.of(List.of(event), bundle(spec).hooks()).isEmpty()) {
+                pass.fail(
+                        event
+                                + " hook: it has not finished; repeat the command, so that Helm runs it");
+                return event.startsWith("pre-");
             }
         }
-    }
-
-    private Stored<HookQueue> hooks(Spec spec) {
-        Stored<HookQueue> queue = parts.store().hooks(name, spec.version());
-        // Without its queue, a replaced spec would be applied although its hook has failed.
-        if (queue.value().equals(HookQueue.NONE)) {
-            var _ = requireStored(spec);
-        }
-        return queue;
+        // A newer spec deletes the queue, and this one must not be applied for that reason.
+        var _ = requireStored(spec);
+        return false;
     }
 
     private Revision requireStored(Spec spec) {

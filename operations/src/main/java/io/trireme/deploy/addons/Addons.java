@@ -18,7 +18,6 @@ import io.trireme.deploy.loop.RetryLoop;
 import io.trireme.deploy.report.Problem;
 import io.trireme.deploy.report.ServerReports;
 import io.trireme.deploy.report.StatusSource;
-import io.trireme.deploy.status.ServerReleases;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.Consistency;
 import io.trireme.store.Revision;
@@ -51,7 +50,6 @@ public final class Addons implements StatusSource {
     private final ResourceCatalog catalog;
     private final Supplier<ApiClient> admin;
     private final IngressAddon ingress;
-    private final Supplier<ServerReleases> releases;
     private volatile List<String> failed = List.of();
     private long polls;
 
@@ -64,9 +62,7 @@ public final class Addons implements StatusSource {
             ObjectReader reader,
             ResourceCatalog catalog,
             Supplier<ApiClient> admin,
-            Optional<AddressPool> pool,
-            Supplier<ServerReleases> releases) {
-        this.releases = releases;
+            Optional<AddressPool> pool) {
         this.store = new AddonStore(store);
         this.reader = reader;
         this.catalog = catalog;
@@ -143,21 +139,21 @@ public final class Addons implements StatusSource {
     }
 
     AddonRoutes.Context context(String name) {
-        Draft.Before before = read(name);
-        return new AddonRoutes.Context(
-                before.bundle().map(Bundle::namespace),
-                before.exists() && !before.hooks().events().contains(Hook.POST_INSTALL),
-                before.exists()
-                        && before.bundle().filter(one -> !one.valuesDigest().isEmpty()).isPresent(),
-                releases.get().outdated());
-    }
-
-    private Draft.Before read(String name) {
         Optional<Spec> spec = store.findSpec(name).map(Stored::value);
-        return new Draft.Before(
-                spec,
-                spec.flatMap(_ -> findBundle(name)),
-                store.hooks(name, spec.map(Spec::version).orElse("")).value());
+        Optional<Bundle> bundle = spec.flatMap(_ -> findBundle(name));
+        return new AddonRoutes.Context(
+                bundle.map(Bundle::namespace)
+                        .or(() -> spec.filter(Spec::isRelease).map(Spec::releaseNamespace)),
+                spec.filter(one -> !store.unfinishedEvents(name, one).contains("post-install"))
+                        .isPresent(),
+                bundle.flatMap(Bundle::chart)
+                        .filter(one -> !one.valuesDigest().isEmpty())
+                        .isPresent(),
+                List.of(),
+                Optional.of(
+                        bundle.isPresent() && !spec.get().isRelease()
+                                ? store.manifests(name)
+                                : ""));
     }
 
     private Optional<Bundle> findBundle(String name) {
@@ -170,22 +166,24 @@ public final class Addons implements StatusSource {
     }
 
     Change.Plan plan(Change change) throws InterruptedException {
-        Draft.Before before = read(change.name());
-        Draft draft = draft(change, before, before.version());
+        Optional<Spec> before = store.findSpec(change.name()).map(Stored::value);
+        String version = before.map(Spec::version).orElse("");
+        Draft draft = draft(change, before, version);
         var planner =
                 new ChangePlanner(
                         change,
                         new DynamicClient(admin.get()),
                         store.state(change.name(), Consistency.LINEARIZABLE).value(),
-                        store.otherStates(change.name()).value());
+                        store.otherStates(change.name()).value(),
+                        draft.spec().isRelease() && before.map(Spec::isRelease).orElse(true));
         planner.plan(draft, this::isServed, reader);
-        if (change.flag(Change.DEFAULT_NAME, false)
-                && before.exists()
+        if (change.flag(Change.DEFAULT_NAME)
+                && before.filter(old -> !old.removes()).isPresent()
                 && planner.sharesNoObject()
-                && !isSameFile(change.source(), before.spec().orElseThrow().source())) {
+                && !isSameFile(change.source(), before.orElseThrow().source())) {
             throw new RejectedException(
                     "the add-on %1$s, from %2$s, has none of these objects. Pass --name with another name to add them, or --name %1$s to replace it. Nothing was changed"
-                            .formatted(change.name(), before.spec().orElseThrow().source()));
+                            .formatted(change.name(), before.orElseThrow().source()));
         }
         var notes = new ArrayList<>(planner.notes());
         if (change.action() == Action.ENABLE) {
@@ -195,22 +193,21 @@ public final class Addons implements StatusSource {
                 .flatMap(bundle -> bundle.findMissingKinds(this::isServed))
                 .ifPresent(notes::add);
         return new Change.Plan(
-                before.version(),
-                draft.differsFrom(before),
+                version,
+                !before.equals(Optional.of(draft.spec())),
                 planner.steps(),
                 planner.unchanged(),
                 notes);
     }
 
-    /** The path may hold a version, such as v2 or 1.4. A chart's source is no path. */
+    /** The path may hold a version, such as v2 or 1.4. */
     private static boolean isSameFile(String source, String earlier) {
         String version = "\\bv\\d+(\\.\\d+)*|\\d+(\\.\\d+)+";
         return source.startsWith("/")
                 && source.replaceAll(version, "0.0").equals(earlier.replaceAll(version, "0.0"));
     }
 
-    void submit(Change.Submission submission, String user)
-            throws IOException, InterruptedException {
+    void submit(Change.Submission submission, String user) throws IOException {
         Change change = submission.change();
         if (!submission.version().matches("[0-9a-f-]{36}")) {
             throw new ConfigException("the version must be a UUID");
@@ -227,17 +224,13 @@ public final class Addons implements StatusSource {
                             + change.name()
                             + " has changed since the plan; run the command again");
         }
-        Stored<HookQueue> hooks = store.hooks(change.name(), version);
-        Draft draft =
-                draft(
-                        change,
-                        new Draft.Before(
-                                before,
-                                before.flatMap(_ -> findBundle(change.name())),
-                                hooks.value()),
-                        submission.version());
+        Draft draft = draft(change, before, submission.version());
+        // The command first has the add-on forgotten, because its objects would be pruned.
+        if (draft.spec().isRelease() && before.filter(old -> !old.isRelease()).isPresent()) {
+            throw new RejectedException("the servers still apply the add-on " + change.name());
+        }
         Revision revision = stored.map(Stored::revision).orElse(Revision.ZERO);
-        if (!store.submit(change.name(), revision, hooks.revision(), draft)) {
+        if (!store.submit(change.name(), revision, draft.spec(), draft.manifests())) {
             throw new IOException("the add-on was written meanwhile");
         }
         log.atInfo()
@@ -247,45 +240,18 @@ public final class Addons implements StatusSource {
                 .log("add-on submitted");
     }
 
-    private Draft draft(Change change, Draft.Before before, String version)
-            throws InterruptedException {
-        requireAllowed(change, before.spec());
-        Draft draft =
-                switch (change.action()) {
-                    case REMOVE, FORGET -> Draft.ofRemoval(change, before, version);
-                    case ADD -> {
-                        Bundle given = Bundle.unpack(change.manifests());
-                        yield given.chart().isPresent()
-                                ? Draft.ofChart(
-                                        change,
-                                        given,
-                                        before,
-                                        new DynamicClient(admin.get()),
-                                        version)
-                                : Draft.ofFiles(change, given, version);
-                    }
-                    case ENABLE -> {
-                        var options =
-                                new TreeMap<>(before.spec().map(Spec::options).orElse(Map.of()));
-                        options.putAll(change.options());
-                        options.values().removeIf(String::isEmpty);
-                        yield Draft.ofBuiltIn(ingress.render(options), options, version);
-                    }
-                };
-        if (!draft.hooks().events().isEmpty()) {
-            requireHookSupport(draft, releases.get());
-        }
-        return draft;
-    }
-
-    /** Any server may become the leader, also one that is down now. */
-    private static void requireHookSupport(Draft draft, ServerReleases servers) {
-        AddonRoutes.Context.requireUpgraded("a chart", servers.outdated());
-        if (!servers.unknown().isEmpty() && !draft.bundle().orElseThrow().hooks().isEmpty()) {
-            throw new RejectedException(
-                    "the release of %s is unknown, and 0.3.0 would ignore the chart's hooks; start or remove that server, or pass --no-hooks. Nothing was changed"
-                            .formatted(String.join(", ", servers.unknown())));
-        }
+    private Draft draft(Change change, Optional<Spec> before, String version) {
+        requireAllowed(change, before);
+        return switch (change.action()) {
+            case REMOVE, FORGET -> Draft.ofRemoval(change, before.orElseThrow(), version);
+            case ADD -> Draft.ofFiles(change, Bundle.unpack(change.manifests()), version);
+            case ENABLE -> {
+                var options = new TreeMap<>(before.map(Spec::options).orElse(Map.of()));
+                options.putAll(change.options());
+                options.values().removeIf(String::isEmpty);
+                yield Draft.ofBuiltIn(ingress.render(options), options, version);
+            }
+        };
     }
 
     private void requireAllowed(Change change, Optional<Spec> before) {
@@ -312,6 +278,15 @@ public final class Addons implements StatusSource {
         }
         if (before.isEmpty() && store.localSpecs().size() >= ADDONS_MAX) {
             throw new RejectedException("a cluster has at most " + ADDONS_MAX + " add-ons");
+        }
+        if (change.action() != Action.FORGET
+                && !change.options().containsKey(Change.HELM_NAMESPACE)
+                && (change.source().startsWith(AddonStatus.CHART)
+                        || before.filter(old -> old.source().startsWith(AddonStatus.CHART))
+                                .isPresent())) {
+            throw new RejectedException(
+                    name
+                            + " is a chart, which needs --chart and a `trireme` command as new as the servers. Nothing was changed");
         }
         if (!change.removes()
                 && before.filter(old -> !old.removes() && old.action() != change.action())

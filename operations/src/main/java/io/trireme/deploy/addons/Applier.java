@@ -142,7 +142,7 @@ final class Applier {
     }
 
     /** Creates the add-on's namespace if needed. That is never pruned, since others may use it. */
-    JsonNode send(Target target, ObjectNode body) throws InterruptedException {
+    private JsonNode send(Target target, ObjectNode body) throws InterruptedException {
         ObjectRef object = target.object();
         try {
             return client.apply(target.resource(), object, body, ownership.fieldManager());
@@ -153,6 +153,40 @@ final class Applier {
         }
         client.createNamespace(target.namespace());
         return client.apply(target.resource(), object, body, ownership.fieldManager());
+    }
+
+    /** Returns the health of a release's object. Helm gets the fields that the add-on applied. */
+    Health observe(Target target) throws InterruptedException {
+        ObjectRef object = target.object();
+        // What an apply has seen was not handed over yet.
+        Optional<Seen> last =
+                Optional.ofNullable(seen.get(object)).filter(one -> one.manifest().isEmpty());
+        if (last.filter(one -> isSettled(target, one)).isPresent()) {
+            return Health.HEALTHY;
+        }
+        Optional<JsonNode> live = client.find(target.resource(), object);
+        if (live.isEmpty()) {
+            return runsOnce(target)
+                    ? Health.HEALTHY
+                    : Health.failed("it is missing; repeat `trireme addon add`");
+        }
+        if (ownership.owns(live.get())) {
+            client.setManagedFields(
+                    target.resource(),
+                    object,
+                    live.get(),
+                    EarlierManagers.giveToHelm(ownership, live.get()));
+        }
+        Health health = Health.of(object, live.get());
+        seen.put(
+                object,
+                new Seen(
+                        "",
+                        live.get().at("/metadata/resourceVersion").asString(""),
+                        "",
+                        health,
+                        Set.of()));
+        return new Causes(reader).explain(object, live.get(), health);
     }
 
     void retain(Set<ObjectRef> objects) {

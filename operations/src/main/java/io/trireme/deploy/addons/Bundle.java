@@ -1,5 +1,7 @@
 package io.trireme.deploy.addons;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 
 import io.trireme.api.GroupVersionKind;
@@ -14,12 +16,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Base64;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
@@ -41,15 +41,14 @@ record Bundle(
     private static final int PACKED_BYTES_MAX = 2 << 20;
 
     /** The inventory of an old and a new version together fits one entry of the Raft log. */
-    private static final int OBJECTS_MAX = 2_000;
+    static final int OBJECTS_MAX = 2_000;
 
     /**
-     * The rest of a Helm chart. Release 0.3.0 ignores it, and so runs no hook after a rollback.
+     * The rest of a chart that release 0.4.0 rendered and stored.
      *
-     * @param secondRendering the objects that differed when rendered again; sent, but not stored
-     * @param valuesDigest empty if the user gave no values. The values themselves are not sent
+     * @param valuesDigest empty if the user gave no values
      */
-    record Chart(List<Manifest> hooks, List<Manifest> secondRendering, String valuesDigest) {}
+    record Chart(List<Manifest> hooks, String valuesDigest) {}
 
     Bundle {
         Addons.requireValidNamespace(namespace);
@@ -79,30 +78,8 @@ record Bundle(
         this(namespace, manifests, alternative, alternativeIf, Optional.empty());
     }
 
-    Bundle(String namespace, List<Manifest> manifests, Chart chart) {
-        this(namespace, manifests, List.of(), List.of(), Optional.of(chart));
-    }
-
     List<Manifest> hooks() {
         return chart.map(Chart::hooks).orElse(List.of());
-    }
-
-    String valuesDigest() {
-        return chart.map(Chart::valuesDigest).orElse("");
-    }
-
-    /** This bundle's version of an object. A hook may share its name with another object. */
-    Optional<Manifest> find(Manifest other) {
-        Optional<List<String>> events = Hook.find(other).map(Hook::events);
-        return Stream.concat(manifests.stream(), hooks().stream())
-                .filter(one -> one.ref(true, namespace).equals(other.ref(true, namespace)))
-                .min(Comparator.comparing(one -> !Hook.find(one).map(Hook::events).equals(events)));
-    }
-
-    boolean hasHook(ObjectRef object) {
-        return hooks().stream()
-                .anyMatch(
-                        hook -> hook.ref(!object.namespace().isEmpty(), namespace).equals(object));
     }
 
     /** Names the kinds that the alternative still needs, if the cluster has some of the others. */
@@ -121,15 +98,11 @@ record Bundle(
                                         String.join(", ", missing)));
     }
 
-    /** The manifests to apply. A bundle that 0.3.0 stored still has all its hooks. */
+    /** The manifests to apply. */
     List<Manifest> select(Predicate<GroupVersionKind> served) {
         return !alternative.isEmpty() && alternativeIf.stream().allMatch(served)
                 ? alternative
                 : applied(manifests);
-    }
-
-    Bundle withoutSkippedHooks() {
-        return new Bundle(namespace, applied(manifests), alternative, alternativeIf);
     }
 
     private static List<Manifest> applied(List<Manifest> manifests) {
@@ -140,7 +113,11 @@ record Bundle(
 
     /** Compressed JSON in Base64, as it is sent and stored. */
     String pack() {
-        byte[] json = JsonMapper.shared().writeValueAsBytes(this);
+        return deflate(JsonMapper.shared().writeValueAsBytes(this));
+    }
+
+    /** Compresses and encodes JSON. Helm stores a release in the same way. */
+    static String deflate(byte[] json) {
         var packed = new ByteArrayOutputStream();
         try (var out = new GZIPOutputStream(packed)) {
             out.write(json);
@@ -153,13 +130,19 @@ record Bundle(
         return Base64.getEncoder().encodeToString(packed.toByteArray());
     }
 
-    static Bundle unpack(String packed) {
+    static byte[] inflate(byte[] packed) throws IOException {
         try (var in =
                 new GZIPInputStream(new ByteArrayInputStream(Base64.getDecoder().decode(packed)))) {
+            return in.readNBytes(TEXT_BYTES_MAX);
+        }
+    }
+
+    static Bundle unpack(String packed) {
+        try {
             return JsonMapper.shared()
                     .readerFor(Bundle.class)
                     .with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-                    .readValue(in.readNBytes(TEXT_BYTES_MAX));
+                    .readValue(inflate(packed.getBytes(US_ASCII)));
         } catch (IOException | JacksonException | IllegalArgumentException e) {
             throw new ConfigException("the manifests cannot be read; add them again", e);
         }

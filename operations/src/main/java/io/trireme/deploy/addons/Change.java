@@ -10,7 +10,7 @@ import java.util.TreeMap;
  * @param source where the manifests came from
  * @param manifests from {@link ManifestFiles#pack}
  * @param options of a built-in add-on. A missing one keeps its value, and an empty one is reset.
- *     Other changes have the constants below, which release 0.3.0 ignores
+ *     Other changes have the constants below
  * @param deleteData whether pruning may delete CRDs, namespaces, claims and volumes
  */
 public record Change(
@@ -28,14 +28,11 @@ public record Change(
      */
     public static final String DEFAULT_NAME = "default-name";
 
-    /** Whether a chart's hooks run. */
-    public static final String HOOKS = "hooks";
+    /** Marks a Helm release, of which the add-on stores only the directory {@code crds}. */
+    public static final String HELM_NAMESPACE = "helm-namespace";
 
-    /** Whether Helm has installed the chart already. */
-    public static final String ADOPTS_RELEASE = "adopts-release";
-
-    /** The generated values to replace: {@code certificates}, {@code KIND/NAME} or {@code all}. */
-    public static final String REGENERATE = "regenerate";
+    /** The digest of the objects that Helm has deployed. It is absent while Helm runs. */
+    public static final String HELM_RESULT = "helm-result";
 
     /** What to do with the add-on. */
     public enum Action {
@@ -92,7 +89,7 @@ public record Change(
         return new Change(name, action, source, manifests, all, deleteData);
     }
 
-    public boolean flag(String option, boolean byDefault) {
-        return options.containsKey(option) ? Boolean.parseBoolean(options.get(option)) : byDefault;
+    public boolean flag(String option) {
+        return Boolean.parseBoolean(options.get(option));
     }
 }

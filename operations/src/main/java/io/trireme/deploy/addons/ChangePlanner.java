@@ -36,16 +36,32 @@ final class ChangePlanner {
     private final List<Step> steps = new ArrayList<>();
     private final Set<String> holders = new TreeSet<>();
     private final Set<String> namespaces = new HashSet<>();
+    private final boolean release;
     private int unchanged;
 
     /** Whether the kinds that this change defines or redefines are namespaced. */
     private final Map<String, Boolean> defined = new HashMap<>();
 
-    ChangePlanner(Change change, DynamicClient client, State own, Map<String, State> others) {
+    /**
+     * @param helmApplies whether Helm has the fields of the add-on's objects
+     */
+    ChangePlanner(
+            Change change,
+            DynamicClient client,
+            State own,
+            Map<String, State> others,
+            boolean helmApplies) {
         this.change = change;
         this.own = own;
-        this.ownership = new Ownership(change.name());
-        this.validator = new Validator(ownership, client);
+        this.ownership =
+                new Ownership(
+                        change.name(), change.options().getOrDefault(Change.HELM_NAMESPACE, ""));
+        this.release = !ownership.releaseNamespace().isEmpty();
+        this.validator =
+                new Validator(
+                        ownership,
+                        client,
+                        helmApplies ? HelmRelease.FIELD_MANAGER : ownership.fieldManager());
         this.client = client;
         this.others = others;
         own.inventory().forEach(entry -> remaining.put(entry.object(), entry));
@@ -76,55 +92,42 @@ final class ChangePlanner {
 
     void plan(Draft draft, Predicate<GroupVersionKind> served, ObjectReader reader)
             throws InterruptedException {
+        if (draft.spec().isRelease()) {
+            addRelease(draft.spec().releaseNamespace());
+        }
         if (!change.removes()) {
             Bundle bundle = draft.bundle().orElseThrow();
-            bundle.hooks().stream()
-                    .map(Manifest::written)
-                    .filter(hook -> hook.hasKind("Namespace"))
-                    .forEach(hook -> namespaces.add(hook.name()));
             planApply(bundle.select(served), bundle.namespace());
-            remaining.keySet().removeIf(bundle::hasHook);
         }
         if (change.action() == Change.Action.FORGET) {
             remaining.keySet().forEach(object -> add("keep", object, ""));
         } else {
-            planPrune(
-                    new Pruner(
-                            ownership,
-                            client,
-                            reader,
-                            !change.removes()
-                                    && draft.bundle().flatMap(Bundle::chart).isPresent()));
-        }
-        for (String event : draft.hooks().events()) {
-            Bundle bundle = draft.bundle().orElseThrow();
-            var hooks = new ArrayList<Step>();
-            for (Hook hook : Hook.of(event, bundle.hooks())) {
-                hooks.add(planHook(hook, event, bundle.namespace()));
-            }
-            steps.addAll(event.startsWith("pre-") ? 0 : steps.size(), hooks);
+            planPrune(new Pruner(change.name(), draft.spec(), client, reader));
         }
         steps.addAll(draft.steps());
     }
 
-    private Step planHook(Hook hook, String event, String namespace) throws InterruptedException {
-        Manifest manifest = hook.manifest();
-        Optional<Target> target =
-                client.findResource(manifest.apiVersion(), manifest.written().kind())
-                        .map(resource -> new Target(manifest, resource, namespace));
-        ObjectRef object = target.map(Target::object).orElse(manifest.written());
-        return validate(manifest, namespace, hook.replaces())
-                .orElse(
-                        new Step(
-                                hook.isTask() ? "run" : "create",
-                                object.toString(),
-                                event + " hook"));
+    /** The inventory lacks the objects of a release that is being taken over. */
+    private void addRelease(String namespace) throws InterruptedException {
+        var latest = HelmRelease.findLatest(client, namespace, change.name(), HelmRelease.CURRENT);
+        for (Manifest manifest : latest.map(HelmRelease::objects).orElse(List.of())) {
+            client.findInAnyVersion(manifest.apiVersion(), manifest.written())
+                    .map(resource -> manifest.ref(resource.namespaced(), namespace))
+                    .ifPresent(
+                            object ->
+                                    remaining.putIfAbsent(
+                                            object,
+                                            new Entry(
+                                                    object,
+                                                    manifest.apiVersion(),
+                                                    manifest.digest())));
+        }
     }
 
     /** Returns the step to show instead, if the object cannot simply be applied. */
     private Optional<Step> validate(Manifest manifest, String namespace, boolean replaces)
             throws InterruptedException {
-        if (!change.flag(Change.VALIDATE, false)) {
+        if (!change.flag(Change.VALIDATE)) {
             return Optional.empty();
         }
         ObjectRef written = manifest.written();
@@ -143,7 +146,7 @@ final class ChangePlanner {
         }
         var target = new Target(manifest, resource.get(), namespace);
         Optional<ApiClientException> fault = validator.findFault(target, replaces);
-        if (!replaces && fault.filter(target::needsReplacing).isPresent()) {
+        if (!replaces && !release && fault.filter(target::needsReplacing).isPresent()) {
             return validate(manifest, namespace, true)
                     .or(
                             () ->
@@ -171,7 +174,7 @@ final class ChangePlanner {
                 add("create", namespace, "it stays when the add-on is removed");
             } else {
                 add(
-                        change.flag(Change.VALIDATE, false) ? Step.INVALID : "await",
+                        change.flag(Change.VALIDATE) ? Step.INVALID : "await",
                         namespace,
                         "it does not exist; create it, or pass --namespace " + name);
             }
@@ -222,13 +225,22 @@ final class ChangePlanner {
         planNamespace(object, namespace);
         if (holder.isPresent()) {
             holder.filter(_ -> !object.hasKind("Namespace")).ifPresent(holders::add);
-            String action = object.hasKind("Namespace") ? "share" : "conflict";
+            // The servers would wait for the object, but Helm would take it.
+            String conflict = release ? Step.INVALID : "conflict";
+            String action = object.hasKind("Namespace") ? "share" : conflict;
             add(action, object, manifest.place() + ": it belongs to the add-on " + holder.get());
         } else if (entry.map(Entry::digest).equals(Optional.of(manifest.digest()))) {
             unchanged++;
         } else {
-            boolean exists =
-                    resource.isPresent() && client.find(resource.get(), object).isPresent();
+            Optional<JsonNode> live =
+                    resource.isEmpty() ? Optional.empty() : client.find(resource.get(), object);
+            boolean exists = live.isPresent();
+            Optional<String> owner = live.flatMap(HelmRelease::findOwner);
+            if (release && owner.isPresent() && !ownership.owns(live.get())) {
+                steps.add(
+                        invalid(manifest, object, "it belongs to the Helm release " + owner.get()));
+                return;
+            }
             Step step =
                     exists && entry.isEmpty()
                             ? new Step(
@@ -244,7 +256,7 @@ final class ChangePlanner {
         var order = Comparator.comparing((Entry one) -> Stage.of(one.object())).reversed();
         for (Entry entry : remaining.values().stream().sorted(order).toList()) {
             try {
-                pruner.inspect(entry, others, change.deleteData())
+                pruner.inspect(entry, others)
                         .map(Pruner.Leftover::decision)
                         .ifPresent(
                                 decision ->

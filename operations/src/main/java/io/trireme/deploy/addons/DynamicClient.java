@@ -119,6 +119,16 @@ final class DynamicClient {
         }
     }
 
+    void createSecret(String namespace, ObjectNode secret) throws InterruptedException {
+        var _ =
+                parse(
+                        send(
+                                "POST",
+                                NAMESPACES + "/" + namespace + "/secrets",
+                                "application/json",
+                                secret));
+    }
+
     /** Takes over conflicting fields, and rejects unknown ones. */
     JsonNode apply(Resource resource, ObjectRef object, ObjectNode body, String manager)
             throws InterruptedException {
@@ -175,7 +185,7 @@ final class DynamicClient {
         }
     }
 
-    private Optional<JsonNode> get(String path) throws InterruptedException {
+    Optional<JsonNode> get(String path) throws InterruptedException {
         ApiResponse response = client.call(ApiCall.get(path));
         return response.status() == 404 ? Optional.empty() : Optional.of(parse(response));
     }

@@ -68,6 +68,26 @@ final class EarlierManagers {
         return Optional.of(planned).filter(_ -> !entries.isEmpty() && !planned.equals(entries));
     }
 
+    /**
+     * Plans the {@code managedFields} with which Helm alone has its own and the add-on's fields.
+     */
+    static ArrayNode giveToHelm(Ownership ownership, JsonNode live) {
+        ArrayNode planned = JsonNodeFactory.instance.arrayNode();
+        ObjectNode merged = planned.addObject();
+        var managers = Set.of(HelmRelease.FIELD_MANAGER, ownership.fieldManager());
+        for (JsonNode entry : live.at("/metadata/managedFields")) {
+            if (entry.has("subresource") || !managers.contains(manager(entry))) {
+                planned.add(entry);
+            } else {
+                FieldSet all =
+                        merged.isEmpty() ? fields(entry) : fields(entry).union(fields(merged));
+                merged.setAll((ObjectNode) entry).set("fieldsV1", all.toJson());
+            }
+        }
+        merged.put("manager", HelmRelease.FIELD_MANAGER).put("operation", "Apply");
+        return planned;
+    }
+
     static String manager(JsonNode entry) {
         return entry.path("manager").asString("");
     }

@@ -75,18 +75,6 @@ record Health(Phase phase, String message) {
         };
     }
 
-    /** The health of a Job or a pod that has to finish. */
-    static Health ofTask(ObjectRef object, JsonNode live) {
-        Health health = of(object, live);
-        boolean finished =
-                live.at("/status/phase").asString("").equals("Succeeded")
-                        || findCondition(live, "Complete", "True").isPresent();
-        if (finished) {
-            return HEALTHY;
-        }
-        return health.phase() == Phase.FAILED ? health : waiting("it has not finished yet");
-    }
-
     private static Health ofDeployment(JsonNode live, int replicas) {
         JsonNode status = live.path("status");
         int updated = status.path("updatedReplicas").asInt(0);

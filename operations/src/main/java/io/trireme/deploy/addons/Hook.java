@@ -2,7 +2,6 @@ package io.trireme.deploy.addons;
 
 import tools.jackson.databind.JsonNode;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -10,14 +9,8 @@ import java.util.stream.Stream;
 
 /** An object that Helm creates only at certain events, with what its annotations say. */
 record Hook(Manifest manifest, List<String> events, int weight, List<String> deletePolicies) {
-    static final String PRE_INSTALL = "pre-install";
-    static final String POST_INSTALL = "post-install";
-    static final String PRE_UPGRADE = "pre-upgrade";
-    static final String POST_UPGRADE = "post-upgrade";
-    static final String PRE_DELETE = "pre-delete";
-    static final String POST_DELETE = "post-delete";
-
-    private static final String ANNOTATION = "helm.sh/hook";
+    static final List<String> DELETE = List.of("pre-delete", "post-delete");
+    static final String ANNOTATION = "helm.sh/hook";
 
     static Optional<Hook> find(Manifest manifest) {
         if (!manifest.json().contains(ANNOTATION)) {
@@ -40,40 +33,23 @@ record Hook(Manifest manifest, List<String> events, int weight, List<String> del
                 .toList();
     }
 
-    /** The hooks of an event in Helm's order: by weight, then by name, then as it printed them. */
-    static List<Hook> of(String event, List<Manifest> manifests) {
-        return manifests.stream()
-                .flatMap(one -> find(one).stream())
-                .filter(hook -> hook.events.contains(event))
-                .sorted(
-                        Comparator.comparingInt(Hook::weight)
-                                .thenComparing(hook -> hook.manifest.written().name()))
+    /** The hooks of the given events, event by event. */
+    static List<Hook> of(List<String> events, List<Manifest> manifests) {
+        List<Hook> all = manifests.stream().flatMap(one -> find(one).stream()).toList();
+        return events.stream()
+                .flatMap(event -> all.stream().filter(hook -> hook.events.contains(event)))
+                .distinct()
                 .toList();
     }
 
     /** Whether an installation or an upgrade needs it. Any other may erase the chart's data. */
     boolean installs() {
-        return Stream.of(PRE_INSTALL, POST_INSTALL, PRE_UPGRADE, POST_UPGRADE, "crd-install")
-                .anyMatch(events::contains);
+        return events.stream()
+                .anyMatch(one -> one.matches("(pre|post)-(install|upgrade)|crd-install"));
     }
 
     /** Whether it runs to an end, for which the next hook waits. */
     boolean isTask() {
         return manifest.written().hasKind("Job.batch") || manifest.written().hasKind("Pod");
-    }
-
-    /**
-     * Whether an object of its name is deleted first. Unlike in Helm, one that holds data is not.
-     */
-    boolean replaces() {
-        return isTask()
-                || (!Ownership.holdsData(manifest.written())
-                        && (deletePolicies.isEmpty()
-                                || deletePolicies.contains("before-hook-creation")));
-    }
-
-    boolean isDeletedAfterSuccess() {
-        return deletePolicies.contains("hook-succeeded")
-                && !Ownership.holdsData(manifest.written());
     }
 }

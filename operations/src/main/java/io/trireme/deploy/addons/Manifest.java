@@ -94,10 +94,6 @@ record Manifest(
         return written.namespace().isEmpty() ? written.inNamespace(defaultNamespace) : written;
     }
 
-    Manifest with(ObjectNode edited) {
-        return of(file, line, edited);
-    }
-
     String place() {
         return place(file, line);
     }

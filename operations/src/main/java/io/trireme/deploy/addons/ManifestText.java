@@ -53,12 +53,9 @@ final class ManifestText {
         try {
             if (YamlTrees.parse(document.getBytes(UTF_8)).value() instanceof ObjectNode object) {
                 if (object.at("/metadata/generateName").isString()) {
-                    // An apply needs a name, and a hook of that name is replaced anyway.
+                    // The plan needs a name for it.
                     var metadata = object.withObjectProperty("metadata");
-                    metadata.put(
-                            "name",
-                            metadata.path("name")
-                                    .asString(metadata.remove("generateName").asString() + "hook"));
+                    metadata.putIfAbsent("name", metadata.get("generateName"));
                 }
                 parser.add(object, 0);
             }

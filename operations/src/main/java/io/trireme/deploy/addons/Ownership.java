@@ -13,9 +13,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The rules for which objects an add-on may apply and delete. Pure. */
-record Ownership(String addon) {
-
+/**
+ * The rules for which objects an add-on may apply and delete. Pure.
+ *
+ * @param releaseNamespace if not empty, the objects of the add-on's Helm release are its own too
+ */
+record Ownership(String addon, String releaseNamespace) {
     private static final Set<String> DATA_KINDS =
             Set.of(
                     "CustomResourceDefinition.apiextensions.k8s.io",
@@ -35,6 +38,10 @@ record Ownership(String addon) {
     }
 
     record Decision(Fate fate, String reason) {}
+
+    Ownership(String addon) {
+        this(addon, "");
+    }
 
     static boolean holdsData(ObjectRef object) {
         return DATA_KINDS.contains(object.groupKind());
@@ -58,6 +65,11 @@ record Ownership(String addon) {
 
     /** A copy of an object has the label too, but the field manager only if it was restored. */
     boolean owns(JsonNode live) {
+        if (!releaseNamespace.isEmpty()
+                && HelmRelease.findOwner(live)
+                        .equals(Optional.of(releaseNamespace + "/" + addon))) {
+            return true;
+        }
         return live.at("/metadata/labels").path(AddonLabel.KEY).asString("").equals(addon)
                 && live.at("/metadata/managedFields")
                         .valueStream()

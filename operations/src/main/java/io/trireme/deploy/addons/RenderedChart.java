@@ -1,6 +1,5 @@
 package io.trireme.deploy.addons;
 
-import io.trireme.api.text.Sha256;
 import io.trireme.deploy.config.ConfigException;
 
 import tools.jackson.databind.JsonNode;
@@ -14,10 +13,13 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The objects in the output of {@code helm template} or {@code helm show crds}. */
+/** The objects in a release, or in the output of {@code helm template} or {@code show crds}. */
 public final class RenderedChart {
     private static final Pattern SEPARATOR = Pattern.compile("(?m)^---(?=\\s|$)");
     private static final Pattern SOURCE = Pattern.compile("\\A\\s*# Source: (.+)");
+
+    /** More than the API server accepts. The servers parse what a namespace's users can write. */
+    private static final int DOCUMENT_LENGTH_MAX = 4 << 20;
 
     private final List<Manifest> manifests = new ArrayList<>();
 
@@ -30,13 +32,23 @@ public final class RenderedChart {
         for (String document : SEPARATOR.split(output, -1)) {
             var source = SOURCE.matcher(document);
             file = source.find() ? source.group(1) : file;
+            if (document.length() > DOCUMENT_LENGTH_MAX) {
+                throw new ConfigException(file + ": an object is larger than 4 MiB");
+            }
             for (Manifest manifest : ManifestText.parseRendered(file, document)) {
                 // Subcharts may bring the same CRD, of which Helm takes the first.
                 if (!isInCrds(manifest) || definitions.add(manifest.written())) {
                     manifests.add(manifest);
                 }
             }
+            if (manifests.size() > Bundle.OBJECTS_MAX) {
+                throw new ConfigException("a chart has at most " + Bundle.OBJECTS_MAX + " objects");
+            }
         }
+    }
+
+    List<Manifest> manifests() {
+        return manifests;
     }
 
     /** Whether a chart's object is from a directory {@code crds}, which Helm installs first. */
@@ -55,34 +67,6 @@ public final class RenderedChart {
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    /**
-     * Returns the manifests for a {@link Change}.
-     *
-     * @param again a second rendering, whose differences show what the chart generates
-     * @param values all that the user gave, of which only a digest is sent
-     */
-    public String pack(RenderedChart again, String release, String namespace, List<String> values) {
-        var objects = new ArrayList<Manifest>();
-        var hooks = new ArrayList<Manifest>();
-        for (Manifest manifest : manifests) {
-            if (isInCrds(manifest)) {
-                objects.add(manifest);
-            } else if (Hook.find(manifest).isPresent()) {
-                hooks.add(manifest);
-            } else {
-                objects.add(markAsHelmDoes(manifest, release, namespace));
-            }
-        }
-        // Without this check, a wrong value could prune everything.
-        if (manifests.isEmpty()) {
-            throw new ConfigException("the chart yields no objects with these values");
-        }
-        var differing = new ArrayList<>(again.manifests);
-        differing.removeAll(Set.copyOf(manifests));
-        String digest = values.isEmpty() ? "" : Sha256.hex(values.toString());
-        return new Bundle(namespace, objects, new Bundle.Chart(hooks, differing, digest)).pack();
-    }
-
     private static JsonNode withoutSchemas(Manifest definition) {
         ObjectNode tree = definition.tree();
         for (JsonNode version : tree.at("/spec/versions")) {
@@ -91,14 +75,5 @@ public final class RenderedChart {
             }
         }
         return tree;
-    }
-
-    private static Manifest markAsHelmDoes(Manifest manifest, String release, String namespace) {
-        ObjectNode object = manifest.tree();
-        object.withObject("/metadata/labels").put("app.kubernetes.io/managed-by", "Helm");
-        object.withObject("/metadata/annotations")
-                .put("meta.helm.sh/release-name", release)
-                .put("meta.helm.sh/release-namespace", namespace);
-        return manifest.with(object);
     }
 }

@@ -11,10 +11,12 @@ final class Validator {
 
     private final Ownership ownership;
     private final DynamicClient client;
+    private final String manager;
     private boolean stopped;
     private int skipped;
 
-    Validator(Ownership ownership, DynamicClient client) {
+    Validator(Ownership ownership, DynamicClient client, String manager) {
+        this.manager = manager;
         this.ownership = ownership;
         this.client = client;
     }
@@ -49,10 +51,7 @@ final class Validator {
                 object = standIn(object);
             }
             client.dryRun(
-                    target.resource(),
-                    object,
-                    ownership.mark(target.manifest(), object),
-                    ownership.fieldManager());
+                    target.resource(), object, ownership.mark(target.manifest(), object), manager);
         } catch (ApiClientException e) {
             boolean policy =
                     e.getMessage().matches("(?s).*(admission webhook|AdmissionPolicy ').*");

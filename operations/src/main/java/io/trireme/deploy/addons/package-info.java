@@ -10,7 +10,8 @@
  *   <li>Nothing is pruned until all objects of the manifests are applied.
  *   <li>An object is deleted only in the version that was seen to have the add-on's label and field
  *       manager.
- *   <li>A chart's hook runs only while it is in the queue that a command has stored.
+ *   <li>The servers apply only the directory {@code crds} of a Helm release, and watch the rest.
+ *       {@link io.trireme.deploy.addons.ChartRelease} and its helpers run in the command.
  *   <li>What a worker remembers only saves requests. A new leader starts from the store.
  * </ul>
  */

@@ -140,10 +140,6 @@ public final class ClusterMonitor implements AutoCloseable {
         return settings();
     }
 
-    public ServerReleases releases() {
-        return ServerReleases.of(observer.view());
-    }
-
     ClusterObserver observer() {
         return observer;
     }

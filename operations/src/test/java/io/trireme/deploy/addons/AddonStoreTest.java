@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.trireme.client.Fence;
 import io.trireme.deploy.addons.AddonStatus.Finding;
 import io.trireme.deploy.addons.AddonStatus.Phase;
@@ -17,7 +15,6 @@ import io.trireme.deploy.addons.AddonStore.Stored;
 import io.trireme.deploy.addons.Change.Action;
 import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.status.ServerReleases;
 import io.trireme.store.AnswerSpace;
 import io.trireme.store.Bytes;
 import io.trireme.store.ClusterVersion;
@@ -33,13 +30,13 @@ import io.trireme.store.memory.InMemoryStore;
 
 import org.junit.jupiter.api.Test;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 
 final class AddonStoreTest {
     private static final Stored<State> FIRST_STATE = new Stored<>(State.NONE, Revision.ZERO);
@@ -50,12 +47,7 @@ final class AddonStoreTest {
 
     @Test
     void formerLeaderCannotWriteOrErase() {
-        assertTrue(
-                store.submit(
-                        "a",
-                        Revision.ZERO,
-                        Revision.ZERO,
-                        new Draft(SPEC, "", Optional.empty(), HookQueue.NONE, List.of())));
+        assertTrue(store.submit("a", Revision.ZERO, SPEC, ""));
         Revision spec = store.findSpec("a").orElseThrow().revision();
         Fence former = store.takeFence();
         Fence current = store.takeFence();
@@ -129,49 +121,25 @@ final class AddonStoreTest {
     }
 
     @Test
-    void hooksWaitUntilNoServerWouldIgnoreThem() {
-        assertTrue(rejection(keys, chart()).contains("needs a newer build on old-server"));
-    }
-
-    @Test
-    void hooksWaitForAServerWhoseReleaseIsUnknown() throws IOException {
-        String hook =
-                "apiVersion: v1\nkind: Pod\nmetadata: {name: a, annotations: {helm.sh/hook: pre-install}}";
-        var files = ManifestFiles.read(new ByteArrayInputStream(hook.getBytes(UTF_8)));
-        var chart = new Bundle.Chart(Bundle.unpack(files.pack("a")).manifests(), List.of(), "");
-        var change = Change.add("a", "", new Bundle("a", List.of(), chart).pack(), false);
+    void chartThatAnOlderCommandHasRenderedIsRejected() {
+        var chart = Optional.of(new Bundle.Chart(List.of(), ""));
+        String packed = new Bundle("a", List.of(), List.of(), List.of(), chart).pack();
 
         assertTrue(
-                rejection(keys, change, new ServerReleases(List.of(), List.of("down")))
-                        .contains("the release of down is unknown"));
+                rejection(keys, Change.add("a", "chart a 1", packed, false))
+                        .contains("as new as the servers"));
     }
 
     @Test
-    void queueOfHooksIsFencedAndCountsOnlyForItsVersion() throws InterruptedException {
-        Draft draft = install();
-        assertTrue(store.submit("a", Revision.ZERO, Revision.ZERO, draft));
-        Stored<HookQueue> queue = store.hooks("a", "1");
-        Fence former = store.takeFence();
-        Fence current = store.takeFence();
+    void releaseCannotReplaceManifestsWhoseObjectsWouldBePruned() {
+        assertTrue(store.submit("a", Revision.ZERO, SPEC, ""));
+        String packed = new Bundle("a", List.of(), List.of(), List.of()).pack();
+        var release = Change.add("a", "", packed, false).with(Change.HELM_NAMESPACE, "a");
+        var addons = new Addons(keys, null, List::of, () -> null, Optional.empty());
+        var submission = new Change.Submission(release, "1", UUID.randomUUID().toString());
 
-        assertEquals(List.of("pre-install", "post-install"), queue.value().events());
-        assertEquals(HookQueue.NONE, store.hooks("a", "2").value());
-        assertEquals(Optional.empty(), store.writeHooks(former, "a", queue));
-        assertTrue(store.writeHooks(current, "a", queue).isPresent());
-        assertFalse(store.submit("a", queue.revision(), queue.revision(), draft));
-    }
-
-    @Test
-    void deleteHooksAreQueuedOnlyWhenAskedFor() throws InterruptedException {
-        Draft added = install();
-        var before = new Draft.Before(Optional.of(added.spec()), added.bundle(), added.hooks());
-
-        assertEquals(
-                List.of(),
-                Draft.ofRemoval(Change.remove("a", false, false), before, "2").hooks().events());
-        assertEquals(
-                List.of("pre-delete", "post-delete"),
-                Draft.ofRemoval(Change.remove("a", false, true), before, "2").hooks().events());
+        assertThrows(RejectedException.class, () -> addons.submit(submission, "admin"));
+        assertEquals(Map.of("a", SPEC), store.localSpecs());
     }
 
     @Test
@@ -183,29 +151,8 @@ final class AddonStoreTest {
         assertTrue(message.endsWith(": field is immutable"));
     }
 
-    private static Change chart() {
-        return Change.add(
-                "a",
-                "",
-                new Bundle("a", List.of(), new Bundle.Chart(List.of(), List.of(), "")).pack(),
-                false);
-    }
-
-    private static Draft install() throws InterruptedException {
-        return Draft.ofChart(
-                chart(),
-                Bundle.unpack(chart().manifests()),
-                new Draft.Before(Optional.empty(), Optional.empty(), HookQueue.NONE),
-                null,
-                "1");
-    }
-
     private static String rejection(Store keys, Change change) {
-        return rejection(keys, change, new ServerReleases(List.of("old-server"), List.of()));
-    }
-
-    private static String rejection(Store keys, Change change, ServerReleases servers) {
-        var addons = new Addons(keys, null, List::of, () -> null, Optional.empty(), () -> servers);
+        var addons = new Addons(keys, null, List::of, () -> null, Optional.empty());
         return assertThrows(RejectedException.class, () -> addons.plan(change)).getMessage();
     }
 

@@ -145,8 +145,7 @@ final class OperationWiring implements StatusSource {
                         parts.resources().reader(),
                         parts.resources().catalog(),
                         parts.admin(),
-                        parts.config().network().loadBalancerPool(),
-                        parts.monitor()::releases);
+                        parts.config().network().loadBalancerPool());
         routes.add(new AddonRoutes(added)::before);
         parts.monitor().add(added);
         return added;

@@ -7,7 +7,9 @@ import com.sun.net.httpserver.HttpServer;
 
 import io.trireme.api.codec.Json;
 import io.trireme.client.ApiCall;
+import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiResponse;
+import io.trireme.client.ApiStream;
 import io.trireme.client.ApiTransport;
 import io.trireme.client.ApiUnreachableException;
 
@@ -17,43 +19,56 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.MessageDigest;
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * The cluster as {@code helm} sees it while it renders: read-only, and with the kinds of the
- * chart's directory {@code crds}, which {@code helm install} would have created by then.
+ * The cluster as {@code helm} sees it. While Helm renders, it is read-only, and has the kinds of
+ * the chart's directory {@code crds}. While Helm changes a release, it ignores the deletion of what
+ * has to be kept: Helm has no option for that, and {@code uninstall} ignores a live object's
+ * annotation.
  *
  * <p>Helm sends no token without TLS, so a random path keeps other users of this machine out.
  */
-final class ReadOnlyProxy implements AutoCloseable {
+final class ClusterProxy implements AutoCloseable {
+    private static final String JSON = "application/json";
+    private static final String KEPT =
+            "{\"apiVersion\":\"v1\",\"kind\":\"Status\",\"status\":\"Success\"}";
+
     private final String prefix = "/" + UUID.randomUUID();
     private final ApiTransport cluster;
     private final Collection<JsonNode> definitions;
+    private final Optional<Guard> guard;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final HttpServer server;
 
-    private ReadOnlyProxy(
-            ApiTransport cluster, Collection<JsonNode> definitions, HttpServer server) {
-        this.cluster = cluster;
-        this.definitions = definitions;
-        this.server = server;
+    /** The judge of Helm's deletions. */
+    interface Guard {
+        boolean allowsDeletion(String path) throws InterruptedException;
     }
 
-    static ReadOnlyProxy open(ApiTransport cluster, Collection<JsonNode> definitions)
+    /**
+     * @param guard empty to reject all writes
+     */
+    ClusterProxy(ApiTransport cluster, Collection<JsonNode> definitions, Optional<Guard> guard)
             throws IOException {
-        var server =
-                HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-        var proxy = new ReadOnlyProxy(cluster, definitions, server);
-        server.createContext("/", proxy::handle);
-        server.setExecutor(proxy.threads);
+        this.cluster = cluster;
+        this.definitions = definitions;
+        this.guard = guard;
+        server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+        server.createContext("/", this::handle);
+        server.setExecutor(threads);
         server.start();
-        return proxy;
     }
 
     String url() {
@@ -64,14 +79,14 @@ final class ReadOnlyProxy implements AutoCloseable {
         String target = exchange.getRequestURI().toString();
         String given = target.substring(0, Math.min(target.length(), prefix.length() + 1));
         try {
-            if (exchange.getRequestMethod().equals("GET")
+            if ((guard.isPresent() || exchange.getRequestMethod().equals("GET"))
                     && MessageDigest.isEqual(
                             given.getBytes(UTF_8), (prefix + "/").getBytes(UTF_8))) {
                 forward(exchange, target.substring(prefix.length()));
             } else {
                 exchange.sendResponseHeaders(403, -1);
             }
-        } catch (ApiUnreachableException e) {
+        } catch (ApiUnreachableException | ApiClientException e) {
             reply(exchange, 502, "text/plain", e.getMessage().getBytes(UTF_8));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -82,8 +97,25 @@ final class ReadOnlyProxy implements AutoCloseable {
 
     private void forward(HttpExchange exchange, String target)
             throws IOException, InterruptedException {
-        ApiResponse response = cluster.call(ApiCall.get(target));
+        String method = exchange.getRequestMethod();
         String path = target.replaceFirst("\\?.*", "");
+        if (method.equals("DELETE") && !guard.orElseThrow().allowsDeletion(path)) {
+            reply(exchange, 200, JSON, KEPT.getBytes(UTF_8));
+            return;
+        }
+        // Watches are read as lines, and discovery is edited, so all but OpenAPI must be JSON.
+        var headers = new TreeMap<>(Map.of("accept", JSON));
+        for (String name :
+                path.startsWith("/openapi/") ? List.of("accept") : List.of("content-type")) {
+            Optional.ofNullable(exchange.getRequestHeaders().getFirst(name))
+                    .ifPresent(value -> headers.put(name, value));
+        }
+        var call = new ApiCall(method, target, headers, exchange.getRequestBody().readAllBytes());
+        if (target.matches(".*[?&]watch=true.*")) {
+            watch(exchange, call);
+            return;
+        }
+        ApiResponse response = cluster.call(call);
         if (path.matches("/apis(/[^/]+/[^/]+)?")
                 && (response.success() || response.status() == 404)) {
             ObjectNode discovery =
@@ -92,11 +124,34 @@ final class ReadOnlyProxy implements AutoCloseable {
                             : JsonNodeFactory.instance.objectNode();
             definitions.forEach(one -> addKind(path, discovery, one.path("spec")));
             if (!discovery.isEmpty()) {
-                reply(exchange, 200, "application/json", Json.write(discovery));
+                reply(exchange, 200, JSON, Json.write(discovery));
                 return;
             }
         }
-        reply(exchange, response.status(), "application/json", response.body());
+        for (String name : List.of("warning", "retry-after")) {
+            Optional.ofNullable(response.headers().get(name))
+                    .ifPresent(value -> exchange.getResponseHeaders().set(name, value));
+        }
+        reply(
+                exchange,
+                response.status(),
+                response.headers().getOrDefault("content-type", JSON),
+                response.body());
+    }
+
+    private void watch(HttpExchange exchange, ApiCall call)
+            throws IOException, InterruptedException {
+        try (ApiStream events = cluster.stream(call)) {
+            exchange.getResponseHeaders().set("Content-Type", JSON);
+            exchange.sendResponseHeaders(events.status(), 0);
+            OutputStream out = exchange.getResponseBody();
+            out.flush();
+            for (var line = events.nextLine(); line.isPresent(); line = events.nextLine()) {
+                out.write(line.get());
+                out.write('\n');
+                out.flush();
+            }
+        }
     }
 
     private static void addKind(String path, ObjectNode discovery, JsonNode definition) {

@@ -12,8 +12,9 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
+import java.util.Optional;
 
-final class ReadOnlyProxyTest {
+final class ClusterProxyTest {
     @Test
     void forwardsOnlyReadsBelowItsRandomPath() throws Exception {
         try (var cluster =
@@ -21,7 +22,7 @@ final class ReadOnlyProxyTest {
                                 () -> {
                                     throw new IOException("the cluster is down");
                                 });
-                var proxy = ReadOnlyProxy.open(cluster, List.of())) {
+                var proxy = new ClusterProxy(cluster, List.of(), Optional.empty())) {
             URI secrets = URI.create(proxy.url() + "/api/v1/secrets");
 
             assertEquals("502 the cluster is down", send(HttpRequest.newBuilder(secrets)));

@@ -1,0 +1,8 @@
+{{- range list "pre-install" "pre-upgrade" "pre-delete" }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ . }}
+  annotations: {helm.sh/hook: {{ . }}}
+{{- end }}

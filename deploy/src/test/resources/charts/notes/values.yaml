@@ -1,0 +1,5 @@
+debug: true
+claim: true
+host: old
+password: ""
+extra: {}
