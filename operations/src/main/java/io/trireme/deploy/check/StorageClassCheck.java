@@ -17,15 +17,18 @@ import io.trireme.api.pod.VolumeProof;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ListOptions;
 import io.trireme.client.ObjectKey;
+import io.trireme.client.PatchType;
 import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.check.StorageReport.Finding;
 import io.trireme.deploy.wait.Wait;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -98,19 +101,44 @@ final class StorageClassCheck {
                 break;
             }
         }
-        Optional<PersistentVolume> volume = findVolume();
-        volume.filter(one -> !"Delete".equals(one.getSpec().getPersistentVolumeReclaimPolicy()))
-                .ifPresent(
-                        one ->
-                                progress.accept(
-                                        "The class retains its volumes, so delete "
-                                                + one.getMetadata().getName()
-                                                + " yourself."));
+        deleteVolumeWith(claim);
         StorageReport report = StorageReport.of("none", findings);
         return report.passed()
                 ? StorageReport.of(
                         proof().name().toLowerCase(Locale.ROOT).replace('_', '-'), findings)
                 : report;
+    }
+
+    /** A class that retains volumes would keep this one, unless its own policy is changed. */
+    void deleteVolumeWith(PersistentVolumeClaim claim) throws InterruptedException {
+        Optional<PersistentVolume> retained =
+                findVolume()
+                        .filter(
+                                one ->
+                                        !"Delete"
+                                                .equals(
+                                                        one.getSpec()
+                                                                .getPersistentVolumeReclaimPolicy()));
+        if (retained.isEmpty()) {
+            return;
+        }
+        var volume = retained.get().getMetadata();
+        boolean provisioned =
+                volume.getAnnotations().containsKey("pv.kubernetes.io/provisioned-by")
+                        && !Instant.parse(volume.getCreationTimestamp())
+                                .isBefore(
+                                        Instant.parse(claim.getMetadata().getCreationTimestamp()));
+        if (provisioned) {
+            var patch = Map.of("spec", Map.of("persistentVolumeReclaimPolicy", "Delete"));
+            var _ =
+                    api.resource(PersistentVolume.class)
+                            .patch(ObjectKey.of(retained.get()), PatchType.MERGE, patch);
+        } else {
+            progress.accept(
+                    "The volume "
+                            + volume.getName()
+                            + " was not created for this check, and stays.");
+        }
     }
 
     /** Returns whether the volume can go on to another node. */
