@@ -30,9 +30,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The cluster that a command works on: the one that a flag names, else this machine's own, else
- * that of {@code KUBECONFIG} or {@code ~/.kube/config}. It is chosen once, because the command
- * itself may replace the CA or stop a server.
+ * The cluster that a command works on: the one that a flag names, else that of {@code KUBECONFIG},
+ * else this machine's own, else that of {@code ~/.kube/config}. It is chosen once, because the
+ * command itself may replace the CA or stop a server.
  */
 final class ClusterTarget {
     @Spec(Spec.Target.MIXEE)
@@ -59,7 +59,7 @@ final class ClusterTarget {
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
             description =
-                    "use the cluster and the user of this kubeconfig (default on a machine without a cluster: KUBECONFIG, else ~/.kube/config)")
+                    "use the cluster and the user of this kubeconfig (default: KUBECONFIG, else this machine's cluster, else ~/.kube/config)")
     private Path kubeconfig;
 
     @Option(
@@ -148,7 +148,17 @@ final class ClusterTarget {
 
     private void chooseDefault() throws IOException {
         List<OwnCluster> here = defaults.own();
-        if (!here.isEmpty()) {
+        if (!here.isEmpty() && defaults.hasKubeconfigVariable()) {
+            own = defaults.findByVariable(here);
+            if (own.isEmpty()) {
+                chooseByKubeconfig();
+            }
+            if (own.isEmpty()) {
+                note(
+                        "Using %s from KUBECONFIG, not %s."
+                                .formatted(named.orElseThrow().name(), here.getFirst().name()));
+            }
+        } else if (!here.isEmpty()) {
             own = Optional.of(here.getFirst());
             List<String> others = defaults.others(here);
             if (!others.isEmpty()) {
@@ -170,21 +180,15 @@ final class ClusterTarget {
     }
 
     /**
-     * The console's released order: {@code KUBECONFIG} comes first, and a server counts only for a
-     * user who can read its credentials.
+     * Skips a server whose credentials this user cannot read, for a command that changes nothing.
      */
     void preferKubeconfig() throws IOException {
         boolean usable =
                 Files.isReadable(defaults.local())
                         || Files.isReadable(defaults.machine().adminKubeconfig());
-        if (!isNamed()
-                && (defaults.hasKubeconfigVariable()
-                        || (!usable && !defaults.kubeconfigs().isEmpty()))) {
+        if (!isNamed() && !usable && !defaults.kubeconfigs().isEmpty()) {
             chooseByKubeconfig();
             chosen = true;
-            if (usable && own.isEmpty()) {
-                note("Using " + name() + ", not this machine's cluster.");
-            }
         }
     }
 
@@ -195,10 +199,9 @@ final class ClusterTarget {
         List<Path> files = kubeconfig == null ? defaults.kubeconfigs() : List.of(kubeconfig);
         if (files.isEmpty()) {
             throw new ConfigException(
-                    (defaults.hasKubeconfigVariable()
-                                    ? "no file of KUBECONFIG exists"
-                                    : "there is no ~/.kube/config")
-                            + "; give --kubeconfig");
+                    defaults.hasKubeconfigVariable()
+                            ? "no file of KUBECONFIG exists; unset it, or give --kubeconfig"
+                            : "there is no ~/.kube/config; give --kubeconfig");
         }
         return NamedKubeconfig.read(files, Optional.ofNullable(context));
     }

@@ -61,6 +61,33 @@ record DefaultClusters(Path local, MachineFiles machine, Map<String, String> env
         return Optional.empty();
     }
 
+    /**
+     * The cluster whose own kubeconfig is the only file of {@code KUBECONFIG}. Commands must be
+     * able to repair it while that file is missing, or has an address that is down.
+     */
+    Optional<OwnCluster> findByVariable(List<OwnCluster> here) throws IOException {
+        Path file = Path.of(environment.get("KUBECONFIG")).toAbsolutePath().normalize();
+        for (OwnCluster cluster : here) {
+            Path its =
+                    cluster instanceof OwnCluster.Local(var started)
+                            ? started.kubeconfig()
+                            : machine.adminKubeconfig();
+            if (file.equals(its) && !hasAnotherCa(file, cluster)) {
+                return Optional.of(cluster);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Other programs add their contexts to the file of {@code KUBECONFIG}, and select them. */
+    private static boolean hasAnotherCa(Path file, OwnCluster cluster) throws IOException {
+        if (!Files.isReadable(file) || Files.size(file) == 0 || !Files.isReadable(cluster.ca())) {
+            return false;
+        }
+        var current = NamedKubeconfig.read(List.of(file), Optional.empty());
+        return current.cas().isEmpty() || !current.trusts(cluster.ca());
+    }
+
     static OwnCluster.Local localIn(Path directory) throws IOException {
         return new OwnCluster.Local(
                 LocalCluster.require(
@@ -96,7 +123,7 @@ record DefaultClusters(Path local, MachineFiles machine, Map<String, String> env
 
     /**
      * The flags that select a context again. The name alone is not enough: {@code KUBECONFIG} may
-     * be set for one command, and every kubeconfig that Trireme writes has the same name.
+     * be set for one command, and the kubeconfigs of local clusters have the same name.
      */
     String flags(NamedKubeconfig chosen, Optional<Path> flagged) {
         var flags = new StringJoiner(" ");

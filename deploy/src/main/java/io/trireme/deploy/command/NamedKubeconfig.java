@@ -125,7 +125,7 @@ record NamedKubeconfig(
     }
 
     /** During a CA rotation, either side may have two CAs. */
-    private boolean trusts(Path ca) throws IOException {
+    boolean trusts(Path ca) throws IOException {
         return cas.isEmpty()
                 || !Collections.disjoint(cas, Pem.certificates(Files.readAllBytes(ca)));
     }

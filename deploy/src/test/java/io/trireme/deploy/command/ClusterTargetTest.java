@@ -91,15 +91,19 @@ final class ClusterTargetTest {
         - | -      | @/other                     | --kubeconfig @/viewer               | a | true  | ''
         a | -      | ''                          | ''                                  | a | false | --context trireme
         a | -      | @/a/kubeconfig              | ''                                  | a | false | ''
-        a | -      | @/empty                     | ''                                  | a | false | ''
+        a | -      | @/other                     | ''                                  | b | true  | from KUBECONFIG, not
+        a | -      | @/viewer                    | ''                                  | a | true  | ''
+        a | -      | @/other                     | --dir @/a                           | a | false | ''
+        a | server | @/other                     | ''                                  | b | false | ''
+        a | server | @/server/etc/trireme/admin.kubeconfig | ''                        | b | false | ''
         a | -      | ''                          | --context trireme                   | b | true  | ''
         a | -      | ''                          | --kubeconfig @/other                | b | true  | ''
         a | -      | ''                          | --kubeconfig @/a/kubeconfig         | a | false | ''
         a | -      | ''                          | --kubeconfig @/viewer               | a | true  | ''
         a | -      | ''                          | --dir @/a --kubeconfig @/viewer     | a | true  | ''
         a | -      | ''                          | --dir @/b --kubeconfig @/other      | b | false | ''
-        a | server | @/no                        | ''                                  | a | false | --config
-        - | server | @/viewer                    | ''                                  | b | false | --context trireme
+        a | server | ''                          | ''                                  | a | false | --config
+        - | server | @/viewer                    | ''                                  | a | true  | from KUBECONFIG, not
         - | server | ''                          | --kubeconfig @/a/kubeconfig         | a | true  | ''
         - | server | ''                          | --kubeconfig @/other                | b | false | ''
         - | worker | ''                          | ''                                  | b | true  | is a worker
@@ -129,6 +133,10 @@ final class ClusterTargetTest {
                     """
         - | -      | @/no | ''                                          | no cluster in
         - | worker | @/no | ''                                          | run this command on a server
+        a | -      | @/no | ''                                          | no file of KUBECONFIG exists
+        - | server | @/no | ''                                          | no file of KUBECONFIG exists
+        a | -      | @/empty | ''                                       | current-context is not set
+        a | -      | @/other | ''                                       | address or CA differs
         a | -      | @/no | --context trireme                           | no file of KUBECONFIG exists
         a | -      | ''   | --context typo                              | context "typo" is not defined
         a | -      | ''   | --context=                                  | must not be empty
@@ -172,10 +180,13 @@ final class ClusterTargetTest {
     }
 
     @Test
-    void consolePrefersTheVariableAsReleased() throws IOException {
-        ClusterTarget target = target("a", "-", "@/other", "");
-        target.preferKubeconfig();
-        assertEquals(b.layout().balancer().url() + " (context other)", target.name());
+    void ownKubeconfigThatWasSwitchedToAnotherClusterSelectsThatOne() throws IOException {
+        var own = LocalCluster.forThisProcess(root.resolve("own"), 1);
+        Files.writeString(own.kubeconfig(), Files.readString(b.kubeconfig()));
+
+        ClusterTarget target = target("own", "-", own.kubeconfig().toString(), "");
+
+        assertEquals(List.of(b.layout().balancer().url()), target.endpoint().servers());
     }
 
     @Test
