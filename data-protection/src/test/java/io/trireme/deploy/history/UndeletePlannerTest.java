@@ -19,6 +19,7 @@ import io.trireme.store.Revision;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -241,6 +242,24 @@ final class UndeletePlannerTest {
 
         assertEquals(21, plan.steps().size());
         assertEquals(map, plan.steps().getLast().object());
+    }
+
+    @Test
+    @Timeout(120)
+    void planHasUpToAHundredThousandObjects() throws IOException {
+        history.put(SHOP, "{}");
+        var map = JsonNodeFactory.instance.objectNode();
+        for (int i = 1; i < 100_000; i++) {
+            map.withObject("/metadata").put("uid", "u" + i);
+            history.put(FakeHistory.id("core/configmaps/shop/c" + i), map);
+        }
+        history.delete(SHOP);
+        assertEquals(100_000, plan(SHOP).steps().size());
+
+        history.put(SHOP, "{}");
+        history.put("core/configmaps/shop/more", "{}");
+        history.delete(SHOP);
+        assertEquals(413, assertThrows(ApiStatusException.class, () -> plan(SHOP)).status().code());
     }
 
     @Test
