@@ -216,6 +216,29 @@ final class UndeleteIT {
         assertEquals("dg==", text(core + "/secrets/earlier", "/data/k"));
     }
 
+    @Test
+    void unfinishedJobDoesNotRepeatItsCompletedIndexes() throws Exception {
+        String core = namespace("batch");
+        String jobs = "/apis/batch/v1/namespaces/batch/jobs";
+        post(
+                jobs,
+                "{metadata: {name: pay}, spec: {completionMode: Indexed, completions: 3, template: {spec: {restartPolicy: Never, %s}}}}"
+                        .formatted(CONTAINERS));
+        String index = core + "/pods?labelSelector=batch.kubernetes.io/job-completion-index%3D";
+        eventually(() -> get(index + 0).path("items").size() == 1);
+        patch(
+                core + "/pods/" + text(index + 0, "/items/0/metadata/name") + "/status",
+                "{status: {phase: Succeeded}}");
+        eventually(() -> get(jobs + "/pay").path("status").has("completedIndexes"));
+        delete(core);
+
+        String printed = trireme(0, "undelete", "ns", "batch", "--yes");
+
+        assertTrue(printed.contains("keeps its completions: 1"), printed);
+        eventually(() -> get(index + 1).path("items").size() == 1);
+        assertEquals(0, get(index + 0).path("items").size());
+    }
+
     /** Fails a Job before it has a pod. */
     private static String finishedJob(String namespace) throws Exception {
         String jobs = "/apis/batch/v1/namespaces/" + namespace + "/jobs";

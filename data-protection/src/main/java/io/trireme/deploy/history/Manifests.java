@@ -113,19 +113,33 @@ final class Manifests {
         }
     }
 
-    /** A finished Job is created suspended, and resumed only after it has its status back. */
+    /** A Job with progress is created suspended, and resumed only after it has its status back. */
     private static void job(ObjectNode job) {
         if (!job.at("/spec/manualSelector").asBoolean(false)) {
             remove(job, "/spec", List.of("selector"));
             remove(job, "/spec/template/metadata/labels", JOB_UID_LABELS);
             remove(job, "/metadata/labels", JOB_UID_LABELS);
         }
-        if (isFinishedJob(job)) {
+        if (hasProgress(job)) {
             job.withObject("/spec").put("suspend", true);
         }
     }
 
-    static boolean isFinishedJob(JsonNode job) {
+    /**
+     * Whether a Job has done work that it must not repeat. One without {@code completions} counts
+     * as complete after its first success, so it starts again unless it had finished.
+     */
+    static boolean hasProgress(JsonNode job) {
+        return isFinishedJob(job) || (job.at("/spec/completions").isNumber() && succeeded(job) > 0);
+    }
+
+    /** An Indexed Job counts its successes at once, and another notes them first. */
+    private static int succeeded(JsonNode job) {
+        return job.at("/status/succeeded").asInt(0)
+                + job.at("/status/uncountedTerminatedPods/succeeded").size();
+    }
+
+    private static boolean isFinishedJob(JsonNode job) {
         return job.at("/status/conditions")
                 .valueStream()
                 .anyMatch(
@@ -151,7 +165,7 @@ final class Manifests {
                                                 .isBefore(now));
     }
 
-    /** The status of a finished Job, without the pods that no longer exist. */
+    /** The status of a Job with progress, without the pods that no longer exist. */
     static ObjectNode jobStatus(JsonNode job) {
         ObjectNode patch =
                 JsonNodeFactory.instance.objectNode().set("status", job.path("status").deepCopy());
@@ -159,6 +173,11 @@ final class Manifests {
                 patch,
                 "/status",
                 List.of("active", "ready", "terminating", "uncountedTerminatedPods"));
+        if (!isFinishedJob(job)) {
+            patch.withObject("/status")
+                    .retain("failed", "completedIndexes", "failedIndexes")
+                    .put("succeeded", succeeded(job));
+        }
         return patch;
     }
 
@@ -278,7 +297,11 @@ final class Manifests {
             case "jobs.batch" ->
                     isFinishedJob(step.object())
                             ? "as finished"
-                            : "it had not finished, and starts again";
+                            : hasProgress(step.object())
+                                    ? "it had not finished, and keeps its completions: %d"
+                                            .formatted(succeeded(step.object()))
+                                    : "it had not finished, and starts again";
+            case "cronjobs.batch" -> "it does not make up missed runs";
             case "secrets" -> isAccountToken(step.object()) ? "with a new token" : "";
             case "pods" -> "it starts again";
             case "statefulsets.apps", "daemonsets.apps" -> Rollouts.note(step);

@@ -257,8 +257,8 @@ record Restoration(HistoryClient api, UndeletePlan.Step step, Consumer<String> r
         if (references.size() > live.at("/metadata/ownerReferences").size()) {
             patch.withObject("/metadata").set("ownerReferences", references);
         }
-        if (step.is("jobs.batch") && Manifests.isFinishedJob(step.object())) {
-            if (!Manifests.isFinishedJob(live)) {
+        if (step.is("jobs.batch") && Manifests.hasProgress(step.object())) {
+            if (!Manifests.hasProgress(live)) {
                 live = api.patch(step.path() + "/status", live, Manifests.jobStatus(step.object()));
             }
             patch.withObject("/spec")
