@@ -27,7 +27,7 @@ import java.util.TreeMap;
 
 /** Inputs at the stated limits, with the commands' own heap and a server's smallest. */
 final class LargestInputsIT {
-    private static final String TREES = "/apis/example.test/v1/namespaces/%s/trees";
+    private static final String TREES = "/apis/example.test/v1/namespaces/forest/trees";
 
     /** Its indentation would take 750 MB. */
     private static final String DEEP =
@@ -73,16 +73,15 @@ final class LargestInputsIT {
 
     @Test
     void largestObjectsAreReadComparedBackedUpAndUndeleted(@TempDir Path files) throws Exception {
-        String trees = TREES.formatted("forest");
         post("/api/v1/namespaces", "{\"metadata\": {\"name\": \"forest\"}}");
         for (var tree : new TreeMap<>(Map.of("deep", DEEP, "wide", WIDE)).entrySet()) {
-            String path = trees + "/" + tree.getKey();
+            String path = TREES + "/" + tree.getKey();
             post(
-                    trees,
+                    TREES,
                     "{\"apiVersion\":\"example.test/v1\",\"kind\":\"Tree\",\"metadata\":{\"name\":\"%s\"},\"spec\":%s}"
                             .formatted(tree.getKey(), tree.getValue()));
             patch(path, "{\"metadata\": {\"labels\": {\"a\": \"b\"}}}");
-            for (String target : List.of(path, trees)) {
+            for (String target : List.of(path, TREES)) {
                 require(ApiCall.get(target + "?pretty=true"));
                 require(ApiCall.get(target).withHeader("accept", "application/yaml"));
             }
@@ -95,8 +94,8 @@ final class LargestInputsIT {
         cluster.kubectl().run("delete", "namespace", "forest").requireSuccess();
         trireme("undelete", "namespace", "forest", "--yes");
 
-        assertTrue(require(ApiCall.get(trees + "/deep")).contains(DEEP));
-        assertTrue(require(ApiCall.get(trees + "/wide")).contains(WIDE));
+        assertTrue(require(ApiCall.get(TREES + "/deep")).contains(DEEP));
+        assertTrue(require(ApiCall.get(TREES + "/wide")).contains(WIDE));
     }
 
     @Test
