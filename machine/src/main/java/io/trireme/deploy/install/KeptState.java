@@ -19,13 +19,21 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The places where {@code leave} keeps a store and keys that may be the last copy. The keys stay
- * below /etc, since the store's disk must not hold what decrypts it. Old data and retired recovery
- * keys are kept in any case, because servers that joined later lack them.
+ * below /etc, since the store's disk must not hold what decrypts it. Old data is kept in any case,
+ * because servers that joined later lack it.
+ *
+ * @param recoveryKeysElsewhere the ids of the recovery keys that other servers have
  */
-record KeptState(MachineFiles files, Path data, Path keys, Elsewhere elsewhere) {
+record KeptState(
+        MachineFiles files,
+        Path data,
+        Path keys,
+        Elsewhere elsewhere,
+        Set<String> recoveryKeysElsewhere) {
     /** The state that other servers are known to have. */
     enum Elsewhere {
         NOTHING,
@@ -33,16 +41,28 @@ record KeptState(MachineFiles files, Path data, Path keys, Elsewhere elsewhere) 
         KEYS_AND_DATA
     }
 
-    static KeptState at(MachineFiles files, Instant now, Elsewhere elsewhere) {
+    static KeptState at(
+            MachineFiles files,
+            Instant now,
+            Elsewhere elsewhere,
+            Set<String> recoveryKeysElsewhere) {
         String name = "left-" + now.truncatedTo(ChronoUnit.MILLIS).toString().replace(":", "");
         return new KeptState(
-                files, files.serverState().resolve(name), files.etc().resolve(name), elsewhere);
+                files,
+                files.serverState().resolve(name),
+                files.etc().resolve(name),
+                elsewhere,
+                recoveryKeysElsewhere);
     }
 
-    private List<Path> retiredKeys() throws IOException {
-        return RecoveryKeys.retiredIds(files.pki()).stream()
-                .map(id -> RecoveryKeys.retiredFile(files.pki(), id))
-                .toList();
+    private List<Path> lastRecoveryKeys() throws IOException {
+        var last = new ArrayList<Path>();
+        for (Path file : RecoveryKeys.files(files.pki())) {
+            if (RecoveryKeys.findId(file).filter(recoveryKeysElsewhere::contains).isEmpty()) {
+                last.add(file);
+            }
+        }
+        return last;
     }
 
     private List<Path> olderStores() throws IOException {
@@ -76,8 +96,8 @@ record KeptState(MachineFiles files, Path data, Path keys, Elsewhere elsewhere) 
         }
         if (keepsKeys()) {
             parts.add("the keys and the configuration in " + keys);
-        } else if (!retiredKeys().isEmpty()) {
-            parts.add("the retired recovery keys in " + keys);
+        } else if (!lastRecoveryKeys().isEmpty()) {
+            parts.add("the recovery keys that no other server has in " + keys);
         }
         if (keepsAudit()) {
             parts.add("the audit log in " + audit());
@@ -99,7 +119,7 @@ record KeptState(MachineFiles files, Path data, Path keys, Elsewhere elsewhere) 
                                 .replace(files.pki().toString(), keys.resolve("pki").toString()));
             }
         } else {
-            for (Path key : retiredKeys()) {
+            for (Path key : lastRecoveryKeys()) {
                 PrivateFolder.make(keys);
                 DurableFile.write(keys.resolve(key.getFileName()), Files.readAllBytes(key), true);
             }

@@ -24,9 +24,11 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,6 +43,7 @@ public final class Leave {
     private final List<Step> steps = new ArrayList<>();
 
     private Elsewhere elsewhere = Elsewhere.NOTHING;
+    private final Set<String> recoveryKeysElsewhere = new HashSet<>();
 
     /** Whether the others also have backups that take the place of this server's. */
     private boolean backedUp;
@@ -134,7 +137,7 @@ public final class Leave {
 
     private void planCleanup(Optional<ServerConfig> server) throws IOException {
         MachineFiles files = machine.files();
-        var aside = KeptState.at(files, machine.now(), elsewhere);
+        var aside = KeptState.at(files, machine.now(), elsewhere, recoveryKeysElsewhere);
         Optional<String> keeps = aside.describe();
         // The cleanup does it, once it has stopped the server.
         keeps.ifPresent(
@@ -180,7 +183,6 @@ public final class Leave {
                         }));
     }
 
-    /** The recovery key goes in any case, because it opens the cluster's backups. */
     private void planRedundantCopies(ServerConfig server) throws IOException {
         Path backups = server.backups().directory();
         if (!new BackupDirectory(server).all().isEmpty()) {
@@ -190,8 +192,7 @@ public final class Leave {
                             backedUp
                                     ? "delete this server's scheduled backups in %s, since another server has its own"
                                             .formatted(backups)
-                                    : "keep the backups in %s; their recovery key stays only on the other servers"
-                                            .formatted(backups),
+                                    : "keep the backups in " + backups,
                             () -> {}));
         }
         List<Path> keys = new RedundantCopies(machine.files(), server).earlierKeys();
@@ -335,6 +336,7 @@ public final class Leave {
         if (inventories.isEmpty()) {
             return;
         }
+        inventories.forEach(one -> recoveryKeysElsewhere.addAll(one.recoveryKeys()));
         boolean replicated = member && isReady(apiOf(server.raftBind(), server), server);
         elsewhere = replicated ? Elsewhere.KEYS_AND_DATA : Elsewhere.KEYS;
         backedUp =

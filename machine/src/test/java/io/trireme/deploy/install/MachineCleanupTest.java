@@ -17,6 +17,8 @@ import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.ClusterTokens;
 import io.trireme.deploy.pki.BootstrapPki;
 import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.deploy.pki.RecoveryKeys;
 import io.trireme.deploy.wait.Wait;
 import io.trireme.node.agent.CaHash;
 
@@ -43,6 +45,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The files that the commands delete and keep, on a server without a node in a temporary root. */
 @Tag("linux")
@@ -157,21 +160,32 @@ final class MachineCleanupTest {
 
     @Test
     void movedStoreAndDamagedRetiredKeyDoNotPreventLeaving() throws Exception {
-        var kept = KeptState.at(files, machine.now(), KeptState.Elsewhere.KEYS_AND_DATA);
+        var kept = KeptState.at(files, machine.now(), KeptState.Elsewhere.KEYS_AND_DATA, Set.of());
         assertEquals(Optional.empty(), kept.describe());
 
         write(files.pki().resolve("recovery-retired-0123456789abcdef.key"), "damaged");
 
-        assertEquals(Optional.of("the retired recovery keys in " + kept.keys()), kept.describe());
+        assertEquals(
+                Optional.of("the recovery keys that no other server has in " + kept.keys()),
+                kept.describe());
     }
 
     @Test
     void serverOfALivingClusterKeepsOnlyWhatLaterServersLack() throws Exception {
         install(Map.of());
         write(files.pki().resolve("ca.key"), "ca");
-        write(files.pki().resolve("recovery-retired-0123456789abcdef.key"), "retired");
         write(files.store().resolve("damaged-1/member"), "old");
-        var kept = KeptState.at(files, machine.now(), KeptState.Elsewhere.KEYS_AND_DATA);
+        List<RecoveryKey> keys = Stream.generate(RecoveryKey::generate).limit(3).toList();
+        keys.getFirst().write(files.recoveryKey());
+        for (RecoveryKey key : keys) {
+            RecoveryKeys.replace(files.pki(), key);
+        }
+        var kept =
+                KeptState.at(
+                        files,
+                        machine.now(),
+                        KeptState.Elsewhere.KEYS_AND_DATA,
+                        reportedByAServerWith(keys.subList(1, 3)));
 
         machine.wipe(false, Optional.of(kept));
 
@@ -180,15 +194,49 @@ final class MachineCleanupTest {
                     Set.of(
                             files.mountTable(),
                             kept.data().resolve("damaged-1/member"),
-                            kept.keys().resolve("recovery-retired-0123456789abcdef.key")),
+                            RecoveryKeys.retiredFile(kept.keys(), keys.getFirst().id())),
                     left.filter(Files::isRegularFile).collect(Collectors.toSet()));
         }
     }
 
     @Test
+    void currentRecoveryKeyStaysIfTheOtherServersHaveAnother() throws Exception {
+        install(Map.of());
+        var own = RecoveryKey.generate();
+        own.write(files.recoveryKey());
+        Set<String> others = reportedByAServerWith(List.of(RecoveryKey.generate()));
+        var kept = KeptState.at(files, machine.now(), KeptState.Elsewhere.KEYS, others);
+
+        machine.wipe(false, Optional.of(kept));
+
+        assertEquals(own, RecoveryKey.read(RecoveryKey.file(kept.keys())));
+    }
+
+    /** The inventory's key ids after these keys have replaced each other. */
+    private Set<String> reportedByAServerWith(List<RecoveryKey> keys) throws IOException {
+        var other = new MachineFiles(root.resolve("other"));
+        var server =
+                ServerSettings.first(
+                                other,
+                                spec(Map.of()),
+                                IpRange.find("192.0.2.0/24").orElseThrow(),
+                                "id")
+                        .validate();
+        Files.createDirectories(other.pki());
+        for (RecoveryKey key : keys) {
+            RecoveryKeys.replace(other.pki(), key);
+        }
+        Set<String> ids = Set.copyOf(BackupInventory.read(server).recoveryKeys());
+        MachineFiles.delete(other.root());
+        return ids;
+    }
+
+    @Test
     void stoppedServerOfALivingClusterKeepsItsStoreWithoutKeys() throws Exception {
         install(Map.of());
-        var kept = KeptState.at(files, machine.now(), KeptState.Elsewhere.KEYS);
+        var key = RecoveryKey.generate();
+        key.write(files.recoveryKey());
+        var kept = KeptState.at(files, machine.now(), KeptState.Elsewhere.KEYS, Set.of(key.id()));
 
         machine.wipe(false, Optional.of(kept));
 

@@ -1,10 +1,13 @@
 package io.trireme.deploy.backups;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.trireme.deploy.archive.ArchiveSource;
 import io.trireme.deploy.backup.BackupDirectory;
 import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.pki.RecoveryKeys;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,12 +23,19 @@ import java.util.Optional;
  * @param backups the scheduled backups, the oldest first
  * @param stretches the moments that can be restored from the server's archive
  * @param offSite the server's {@code archive-url}
+ * @param recoveryKeys the ids of the server's intact recovery keys, including retired ones
  */
 public record BackupInventory(
         String clusterId,
         List<BackupFile> backups,
         List<ArchiveSource.Stretch> stretches,
-        Optional<String> offSite) {
+        Optional<String> offSite,
+        List<String> recoveryKeys) {
+    public BackupInventory {
+        // A server of release 0.4.0 does not send them.
+        recoveryKeys = requireNonNullElse(recoveryKeys, List.of());
+    }
+
     /**
      * One scheduled backup.
      *
@@ -34,11 +44,16 @@ public record BackupInventory(
     public record BackupFile(String file, String time, long sizeBytes, boolean secrets) {}
 
     public static BackupInventory read(ServerConfig server) throws IOException {
+        var keys = new ArrayList<String>();
+        for (Path file : RecoveryKeys.files(server.pkiDir())) {
+            RecoveryKeys.findId(file).ifPresent(keys::add);
+        }
         return new BackupInventory(
                 server.clusterId(),
                 files(server),
                 ArchiveSource.stretches(new BackupDirectory(server)),
-                server.backups().archive().offSite().map(ArchiveUrl::toString));
+                server.backups().archive().offSite().map(ArchiveUrl::toString),
+                keys);
     }
 
     /** The scheduled backups, including those of other servers that share the directory. */

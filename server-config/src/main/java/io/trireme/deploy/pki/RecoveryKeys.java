@@ -1,5 +1,7 @@
 package io.trireme.deploy.pki;
 
+import io.trireme.deploy.config.ConfigException;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,8 +30,7 @@ public record RecoveryKeys(List<RecoveryKey> all) {
     }
 
     /**
-     * @throws io.trireme.deploy.config.ConfigException if a file is missing or is not a recovery
-     *     key
+     * @throws ConfigException if a file is missing or is not a recovery key
      */
     public static RecoveryKeys read(List<Path> files) throws IOException {
         var keys = new ArrayList<RecoveryKey>();
@@ -67,6 +68,23 @@ public record RecoveryKeys(List<RecoveryKey> all) {
                     .map(name -> name.group(1))
                     .sorted()
                     .toList();
+        }
+    }
+
+    /** The files of a server's current key and of its retired ones. */
+    public static List<Path> files(Path pkiDir) throws IOException {
+        return Stream.concat(
+                        Stream.of(RecoveryKey.file(pkiDir)).filter(Files::exists),
+                        retiredIds(pkiDir).stream().map(id -> retiredFile(pkiDir, id)))
+                .toList();
+    }
+
+    /** The id of the key in a file; empty if the file is damaged or cannot be read. */
+    public static Optional<String> findId(Path file) throws IOException {
+        try {
+            return Optional.of(RecoveryKey.read(file).id());
+        } catch (ConfigException _) {
+            return Optional.empty();
         }
     }
 
