@@ -1,5 +1,6 @@
 package io.trireme.deploy.history;
 
+import io.trireme.api.GroupResource;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiHandler;
@@ -76,13 +77,20 @@ public final class HistoryRoutes {
                             "too many reads of the history are running; try again later"));
         }
         try {
-            return read(request, query, new Permissions(authorizer, user, history));
+            return read(
+                    request, query, new Permissions(authorizer, user, history, this::namespaceUid));
         } catch (IOException | UncheckedIOException e) {
             throw new ApiStatusException(
                     ApiStatus.unavailable("cannot read the archive: " + e.getMessage()));
         } finally {
             reads.release();
         }
+    }
+
+    private String namespaceUid(String name) {
+        return objects.find(new GroupResource("", "namespaces"), "", name)
+                .map(namespace -> namespace.at("/metadata/uid").asString(""))
+                .orElse("");
     }
 
     private ApiReply read(ApiRequest request, HistoryQuery query, Permissions permissions)

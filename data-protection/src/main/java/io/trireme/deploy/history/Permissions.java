@@ -16,7 +16,9 @@ import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * One caller's rights to the past. Each needs the verb {@code history} on the resource, beside the
@@ -30,14 +32,25 @@ final class Permissions {
     private final Predicate<Attributes> authorizer;
     private final User user;
     private final ChangeHistory history;
+    private final UnaryOperator<String> liveUids;
 
     /** The first revision that the caller may see of a collection, whose name is empty. */
     private final Map<ObjectId, Revision> collections = new HashMap<>();
 
-    /** The revision that created each present namespace. Read when first needed. */
-    private final Map<String, Revision> namespaces = new HashMap<>();
+    /** The namespaces at the archive's end. Read when first needed. */
+    private final Map<String, Namespace> namespaces = new HashMap<>();
 
-    Permissions(Predicate<Attributes> authorizer, User user, ChangeHistory history) {
+    private record Namespace(String uid, Revision created) {}
+
+    /**
+     * @param liveUids gives the UID of the present namespace of a name; empty text if there is none
+     */
+    Permissions(
+            Predicate<Attributes> authorizer,
+            User user,
+            ChangeHistory history,
+            UnaryOperator<String> liveUids) {
+        this.liveUids = liveUids;
         this.authorizer = authorizer;
         this.user = user;
         this.history = history;
@@ -88,7 +101,11 @@ final class Permissions {
         if (namespaces.isEmpty()) {
             readNamespaces();
         }
-        return namespaces.getOrDefault(allowed.namespace(), Revision.MAX);
+        // An archive that is behind may end with the namespace's predecessor.
+        return Optional.ofNullable(namespaces.get(allowed.namespace()))
+                .filter(one -> one.uid().equals(liveUids.apply(allowed.namespace())))
+                .map(Namespace::created)
+                .orElse(Revision.MAX);
     }
 
     private void readNamespaces() {
@@ -99,8 +116,9 @@ final class Permissions {
                     NAMESPACES,
                     spans.getLast().last(),
                     entry -> {
+                        var namespace = new Namespace(UndeletePlanner.uid(entry), entry.created());
                         ObjectId.find(entry.key())
-                                .ifPresent(id -> namespaces.put(id.name(), entry.created()));
+                                .ifPresent(id -> namespaces.put(id.name(), namespace));
                         return true;
                     });
         } catch (IOException e) {

@@ -160,7 +160,7 @@ record UndeletePlanner(
         return Selection.of(root, state, namespaced::contains);
     }
 
-    private static String uid(KeyValue entry) {
+    static String uid(KeyValue entry) {
         return Json.parse(entry.value().array()).at("/metadata/uid").asString("");
     }
 

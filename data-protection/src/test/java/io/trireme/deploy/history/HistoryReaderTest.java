@@ -31,7 +31,8 @@ final class HistoryReaderTest {
 
     private final FakeHistory history = new FakeHistory();
     private final HistoryReader reader =
-            new HistoryReader(history, new Permissions(_ -> true, User.of("u"), history));
+            new HistoryReader(
+                    history, new Permissions(_ -> true, User.of("u"), history, name -> name));
 
     private ObjectHistory versions(long sinceSeconds, int limit) throws IOException {
         return reader.versions(
@@ -254,6 +255,24 @@ final class HistoryReaderTest {
     }
 
     @Test
+    void archiveThatEndsBeforeANamespaceWasReplacedShowsItsSuccessorNothing() throws IOException {
+        history.put("core/namespaces/a", "{}");
+        history.put(SECRET, "{type: earlier}");
+        var tenant =
+                new HistoryReader(
+                        history,
+                        new Permissions(
+                                one -> one.namespace().equals("a"),
+                                User.of("u"),
+                                history,
+                                _ -> "successor"));
+        var query = new HistoryQuery("", "a", "", Instant.EPOCH, false, false, 50);
+
+        assertEquals(List.of(), tenant.versions(FakeHistory.id(SECRET), query, true).versions());
+        assertEquals(List.of(), tenant.list(Optional.empty(), query).items());
+    }
+
+    @Test
     void rightInANamespaceDoesNotReachAnEarlierOneOfThatName() throws IOException {
         history.put("core/namespaces/a", "{}");
         history.put(SECRET, "{type: earlier}");
@@ -270,7 +289,8 @@ final class HistoryReaderTest {
                         new Permissions(
                                 one -> one.namespace().equals("a") || one.verb().equals("history"),
                                 User.of("u"),
-                                history));
+                                history,
+                                name -> name));
         var query = new HistoryQuery("", "a", "", Instant.EPOCH, false, false, 50);
 
         ObjectHistory own = tenant.versions(FakeHistory.id(SECRET), query, true);

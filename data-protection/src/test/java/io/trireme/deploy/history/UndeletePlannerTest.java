@@ -65,7 +65,7 @@ final class UndeletePlannerTest {
                 new UndeletePlanner(
                         history,
                         new Kinds(BuiltInKinds.definitions(), history),
-                        new Permissions(authorizer, User.of("u"), history),
+                        new Permissions(authorizer, User.of("u"), history, name -> name),
                         reader);
         var server = new FakeLines();
         planner.write(planner.plan(FakeHistory.id(key), Revision.MAX), server);
