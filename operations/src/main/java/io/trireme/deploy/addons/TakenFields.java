@@ -16,9 +16,6 @@ import java.util.TreeSet;
  * both would write for ever. Pure.
  */
 final class TakenFields {
-    /** Resetting these even once would break a webhook, or let requests pass it. */
-    private static final Set<String> NEVER_RESET = Set.of("caBundle", "failurePolicy");
-
     private static final Set<String> GROUPS_WITH_WEBHOOKS =
             Set.of(
                     "admissionregistration.k8s.io",
@@ -35,7 +32,7 @@ final class TakenFields {
     }
 
     /**
-     * Copies the live values of the fields that are left to controllers into the body of an apply.
+     * Removes the fields that are left to controllers from the body of an apply.
      *
      * @param takenBefore the result for the previous apply of the same manifest
      * @return every field that a controller has taken, with its manager
@@ -48,17 +45,28 @@ final class TakenFields {
             Set<String> takenBefore) {
         var fields = new TakenFields(object, takenBefore);
         fields.taken.addAll(takenBefore);
-        for (JsonNode entry : live.at("/metadata/managedFields")) {
+        JsonNode entries = live.at("/metadata/managedFields");
+        JsonNode own =
+                entries.valueStream()
+                        .filter(
+                                one ->
+                                        EarlierManagers.manager(one)
+                                                .equals(ownership.fieldManager()))
+                        .findFirst()
+                        .orElse(MissingNode.getInstance())
+                        .path("fieldsV1");
+        for (JsonNode entry : entries) {
             String manager = EarlierManagers.manager(entry);
             if (!EarlierManagers.isCommand(manager) && !manager.equals(ownership.fieldManager())) {
-                fields.visit(manager + " ", entry.path("fieldsV1"), live, body);
+                fields.visit(manager + " ", entry.path("fieldsV1"), own, live, body);
             }
         }
         return fields.taken;
     }
 
-    private void visit(String path, JsonNode owned, JsonNode live, JsonNode body) {
-        for (var child : owned.properties()) {
+    /** A field that the add-on still owns differs because the manifest has changed. */
+    private void visit(String path, JsonNode theirs, JsonNode own, JsonNode live, JsonNode body) {
+        for (var child : theirs.properties()) {
             String key = child.getKey();
             JsonNode actual = find(live, key).orElse(MissingNode.getInstance());
             JsonNode wanted = find(body, key).orElse(actual);
@@ -66,17 +74,22 @@ final class TakenFields {
                 continue;
             }
             if (!child.getValue().isEmpty()) {
-                visit(path + key, child.getValue(), actual, wanted);
-            } else if (key.startsWith("f:") && body instanceof ObjectNode parent) {
+                visit(path + key, child.getValue(), own.path(key), actual, wanted);
+            } else if (key.startsWith("f:") && !own.has(key) && body instanceof ObjectNode parent) {
                 String name = key.substring(2);
                 taken.add(path + key);
-                if (takenBefore.contains(path + key)
-                        || (NEVER_RESET.contains(name)
-                                && GROUPS_WITH_WEBHOOKS.contains(object.group()))) {
-                    parent.set(name, actual);
+                if (takenBefore.contains(path + key) || isNeverReset(name, actual)) {
+                    parent.remove(name);
                 }
             }
         }
+    }
+
+    /** Resetting these even once would break a webhook, or let requests pass it. */
+    private boolean isNeverReset(String name, JsonNode value) {
+        return GROUPS_WITH_WEBHOOKS.contains(object.group())
+                && (name.equals("caBundle")
+                        || (name.equals("failurePolicy") && value.asString("").equals("Fail")));
     }
 
     /** The field or list item that a key of {@code fieldsV1} names. */
