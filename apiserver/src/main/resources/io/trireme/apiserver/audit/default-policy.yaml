@@ -21,6 +21,8 @@ rules:
   - level: Metadata
     resources:
       - resources: [secrets]
+  - level: Metadata
+    nonResourceURLs: [/trireme/v1/history/with-secrets, /trireme/v1/history/undelete-plan]
   - level: None
     verbs: [get, list, watch, head, options]
   # Reviews store nothing.

@@ -147,6 +147,9 @@ class AuditPolicyTest {
         joe | dev | GET NS/pods/p/exec | Metadata
         joe | dev | GET /api/v1/nodes/a/proxy/exec/n/p/c | Metadata
         joe | dev | POST /trireme/v1/join | Metadata
+        joe | dev | GET /trireme/v1/history/with-secrets | Metadata
+        joe | dev | GET /trireme/v1/history/undelete-plan | Metadata
+        joe | dev | GET /trireme/v1/history | None
         joe | dev | POST /apis/authentication.k8s.io/v1/tokenreviews | None
         joe | dev | DELETE NS/events/e | Metadata
         joe | dev | PUT LEASES/n/leases/l | Metadata
