@@ -127,8 +127,12 @@ final class InstallIT {
         succeed(
                 FIRST,
                 """
-                echo '{apiVersion: v1, kind: Service, metadata: {name: taker}, spec: {externalIPs: [%s],
-                  ports: [{name: a, port: 6443}, {name: b, port: 2380}, {name: c, port: 10250}, {name: d, port: 81}]}}' |
+                echo 'apiVersion: v1
+                kind: Service
+                metadata: {name: taker}
+                spec:
+                  externalIPs: [%s]
+                  ports: [{name: a, port: 6443}, {name: b, port: 2380}, {name: c, port: 10250}, {name: d, port: 81}]' |
                 kubectl create -f -"""
                         .formatted(address));
 
