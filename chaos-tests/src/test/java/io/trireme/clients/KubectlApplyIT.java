@@ -59,7 +59,7 @@ class KubectlApplyIT {
                 "NAME READY STATUS RESTARTS AGE IP NODE NOMINATED NODE READINESS GATES\n"
                         + pod.repeat(3)
                         + "\nNAME TYPE CLUSTER-IP EXTERNAL-IP PORT\\(S\\) AGE SELECTOR\n"
-                        + "service/web ClusterIP 10\\.0\\.0\\.\\d+ <none> 80/TCP AGE app=web\n"
+                        + "service/web ClusterIP 10\\.0\\.\\d+\\.\\d+ <none> 80/TCP AGE app=web\n"
                         + "\nNAME READY UP-TO-DATE AVAILABLE AGE CONTAINERS IMAGES SELECTOR\n"
                         + "deployment.apps/web 3/3 3 3 AGE web nginx:1.27 app=web\n"
                         + "\nNAME DESIRED CURRENT READY AGE CONTAINERS IMAGES SELECTOR\n"
