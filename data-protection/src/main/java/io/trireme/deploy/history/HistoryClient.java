@@ -2,6 +2,7 @@ package io.trireme.deploy.history;
 
 import io.trireme.api.codec.Json;
 import io.trireme.api.status.ApiStatus;
+import io.trireme.api.text.TerminalText;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
@@ -110,7 +111,7 @@ public final class HistoryClient implements AutoCloseable {
             }
         }
         var notes = new ArrayList<>(latest.notes());
-        unread.stream().map(HistoryText::printable).forEach(notes::add);
+        unread.stream().map(TerminalText::printable).forEach(notes::add);
         return latest.with(notes, latest.steps());
     }
 
@@ -166,7 +167,7 @@ public final class HistoryClient implements AutoCloseable {
                     }
                 }
             }
-            throw new IOException(HistoryText.printable(String.join("; ", reasons)), e);
+            throw new IOException(TerminalText.printable(String.join("; ", reasons)), e);
         }
     }
 
@@ -201,7 +202,7 @@ public final class HistoryClient implements AutoCloseable {
             } catch (ApiClientException e) {
                 if (wasUp && (e.code() == 502 || e.code() == 504)) {
                     throw new IOException(
-                            HistoryText.printable(
+                            TerminalText.printable(
                                     "%s did not respond, so no further server was asked: %s"
                                             .formatted(name, e.getMessage())),
                             e);

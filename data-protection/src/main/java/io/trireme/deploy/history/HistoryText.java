@@ -1,5 +1,7 @@
 package io.trireme.deploy.history;
 
+import static io.trireme.api.text.TerminalText.printable;
+
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -113,10 +115,5 @@ public final class HistoryText {
 
     static String time(Instant time, ZoneId zone) {
         return TIME.format(time.atZone(zone));
-    }
-
-    /** Users' text must not control the terminal. */
-    static String printable(String line) {
-        return line.replaceAll("[\\p{Cc}\\p{Cf}&&[^\\t]]", "?");
     }
 }

@@ -2,6 +2,7 @@ package io.trireme.deploy.history;
 
 import io.trireme.api.definition.CustomDefinition;
 import io.trireme.api.status.ApiStatus;
+import io.trireme.api.text.TerminalText;
 import io.trireme.api.volume.LocalVolumeProtocol;
 import io.trireme.client.ApiClientException;
 import io.trireme.deploy.config.AddonLabel;
@@ -114,7 +115,7 @@ public final class Undelete {
     public boolean preview(ZoneId zone) throws IOException, InterruptedException {
         out.printf(
                 "The deletion of %s began at %s (revision %s).%n",
-                HistoryText.printable(plan.target()),
+                TerminalText.printable(plan.target()),
                 HistoryText.time(plan.time(), zone),
                 plan.revision());
         plan.notes().forEach(out::println);
@@ -210,7 +211,7 @@ public final class Undelete {
                 }
             }
         } catch (ApiClientException e) {
-            throw new IOException(HistoryText.printable(e.getMessage()), e);
+            throw new IOException(TerminalText.printable(e.getMessage()), e);
         }
     }
 
@@ -270,7 +271,7 @@ public final class Undelete {
                 // overwrites.
                 return new Restoration.State(Restoration.Need.CREATE, MissingNode.getInstance());
             }
-            throw new IOException(HistoryText.printable(e.getMessage()), e);
+            throw new IOException(TerminalText.printable(e.getMessage()), e);
         }
     }
 
@@ -287,7 +288,7 @@ public final class Undelete {
                                 .map(one -> one.asString(""))
                                 .toList();
                 throw new IOException(
-                        HistoryText.printable(
+                        TerminalText.printable(
                                 "%s is still being deleted, with the finalizers %s; nothing was created"
                                         .formatted(restoration.step().label(), finalizers)));
             }
@@ -304,7 +305,7 @@ public final class Undelete {
         } while (again.contains(item) && wait.pause());
         if (missing.contains(item.uid())) {
             throw new IOException(
-                    HistoryText.printable(
+                    TerminalText.printable(
                             "cannot bring back %s, which the rest needs: %s"
                                     .formatted(item.label(), failures.get(item.label()))));
         }
@@ -370,7 +371,7 @@ public final class Undelete {
                     // A write whose server fell silent may end the next server too.
                     if (e.reason().equals(HistoryClient.NO_RESPONSE) || !wait.pause()) {
                         throw new IOException(
-                                HistoryText.printable(
+                                TerminalText.printable(
                                         "stopped at %s: %s; run the command again"
                                                 .formatted(item.label(), e.getMessage())),
                                 e);
@@ -439,7 +440,7 @@ public final class Undelete {
 
     private void print(String word, String subject, String detail) {
         out.println(
-                HistoryText.printable(
+                TerminalText.printable(
                         "  %-9s %s%s"
                                 .formatted(word, subject, detail.isEmpty() ? "" : ": " + detail)));
         out.flush();
