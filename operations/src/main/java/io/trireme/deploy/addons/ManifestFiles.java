@@ -18,6 +18,9 @@ import java.util.stream.StreamSupport;
 public final class ManifestFiles {
     private static final String EXTENSION = "(?i)\\.(ya?ml|json)$";
 
+    /** No larger object can be applied, and its tree could fill the server that plans it. */
+    private static final int OBJECT_BYTES_MAX = 3 << 20;
+
     private final List<Manifest> manifests = new ArrayList<>();
     private int bytesLeft = Bundle.TEXT_BYTES_MAX;
 
@@ -103,7 +106,17 @@ public final class ManifestFiles {
         if (text.isBlank()) {
             throw new ConfigException(file + " is empty");
         }
-        manifests.addAll(ManifestText.parse(file, text));
+        for (Manifest manifest : ManifestText.parse(file, text)) {
+            if (manifest.json().length() > OBJECT_BYTES_MAX) {
+                throw new ConfigException(
+                        "%s: %s is larger than a request to the API may be, which is %d MiB"
+                                .formatted(
+                                        manifest.place(),
+                                        manifest.written(),
+                                        OBJECT_BYTES_MAX >> 20));
+            }
+            manifests.add(manifest);
+        }
     }
 
     private ManifestFiles finish(String source) {

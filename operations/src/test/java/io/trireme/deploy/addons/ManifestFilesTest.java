@@ -217,4 +217,20 @@ final class ManifestFilesTest {
         assertEquals(7, stored.manifests().size());
         assertEquals(List.of("a.yaml:1 pod a", "a.yaml:2 pod b"), places(stored.select(_ -> true)));
     }
+
+    @Test
+    void objectThatNoRequestCanHoldIsRejected() throws IOException {
+        String values = ("\"" + "x".repeat(1000) + "\",").repeat(3200);
+        Path file =
+                Files.writeString(
+                        directory.resolve("a.json"),
+                        "{\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"metadata\":{\"name\":\"big\"},\"a\":[%s0]}"
+                                .formatted(values));
+
+        var refused = assertThrows(ConfigException.class, () -> ManifestFiles.read(file));
+
+        assertEquals(
+                "a.json:1: configmap big is larger than a request to the API may be, which is 3 MiB",
+                refused.getMessage());
+    }
 }
