@@ -17,18 +17,15 @@ import io.trireme.api.pod.VolumeProof;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ListOptions;
 import io.trireme.client.ObjectKey;
-import io.trireme.client.PatchType;
 import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.check.StorageReport.Finding;
 import io.trireme.deploy.wait.Wait;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -101,7 +98,7 @@ final class StorageClassCheck {
                 break;
             }
         }
-        deleteVolumeWith(claim);
+        nameRetainedVolume();
         StorageReport report = StorageReport.of("none", findings);
         return report.passed()
                 ? StorageReport.of(
@@ -109,36 +106,16 @@ final class StorageClassCheck {
                 : report;
     }
 
-    /** A class that retains volumes would keep this one, unless its own policy is changed. */
-    void deleteVolumeWith(PersistentVolumeClaim claim) throws InterruptedException {
-        Optional<PersistentVolume> retained =
-                findVolume()
-                        .filter(
-                                one ->
-                                        !"Delete"
-                                                .equals(
-                                                        one.getSpec()
-                                                                .getPersistentVolumeReclaimPolicy()));
-        if (retained.isEmpty()) {
-            return;
-        }
-        var volume = retained.get().getMetadata();
-        boolean provisioned =
-                volume.getAnnotations().containsKey("pv.kubernetes.io/provisioned-by")
-                        && !Instant.parse(volume.getCreationTimestamp())
-                                .isBefore(
-                                        Instant.parse(claim.getMetadata().getCreationTimestamp()));
-        if (provisioned) {
-            var patch = Map.of("spec", Map.of("persistentVolumeReclaimPolicy", "Delete"));
-            var _ =
-                    api.resource(PersistentVolume.class)
-                            .patch(ObjectKey.of(retained.get()), PatchType.MERGE, patch);
-        } else {
-            progress.accept(
-                    "The volume "
-                            + volume.getName()
-                            + " was not created for this check, and stays.");
-        }
+    /**
+     * The policy must stay. A class may give all its volumes one directory, as the NFS driver does
+     * with a fixed {@code subDir}, and the driver would delete that directory with this volume.
+     */
+    void nameRetainedVolume() throws InterruptedException {
+        findVolume()
+                .filter(one -> !"Delete".equals(one.getSpec().getPersistentVolumeReclaimPolicy()))
+                .map(one -> one.getMetadata().getName())
+                .map("The class retains its volumes, so delete %s yourself."::formatted)
+                .ifPresent(progress);
     }
 
     /** Returns whether the volume can go on to another node. */

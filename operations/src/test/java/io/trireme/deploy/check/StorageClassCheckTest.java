@@ -14,22 +14,16 @@ import io.trireme.apiserver.registry.TestRegistry;
 import io.trireme.client.ApiClient;
 import io.trireme.deploy.loopback.LoopbackTransport;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 
 final class StorageClassCheckTest {
-    @ParameterizedTest
-    @CsvSource({
-        "pv.kubernetes.io/provisioned-by, 0, Delete",
-        "pv.kubernetes.io/provisioned-by, 60, Retain",
-        "example.com/static, 0, Retain"
-    })
-    void onlyAVolumeThatWasProvisionedForTheCheckIsDeleted(
-            String annotation, int secondsOlder, String policy) throws Exception {
+    @Test
+    void retainedVolumeKeepsItsPolicyAndIsNamed() throws Exception {
         try (var registry = TestRegistry.withBootstrapRoles(InstantSource.system())) {
             var api =
                     new ApiClient(
@@ -45,11 +39,9 @@ final class StorageClassCheckTest {
                                             .endMetadata()
                                             .build());
             registry.catchUp();
-            PersistentVolumeClaim claim = api.resource(PersistentVolumeClaim.class).create(claim());
-            PersistentVolume volume =
-                    api.resource(PersistentVolume.class).create(volume(annotation));
-            Instant created = Instant.parse(volume.getMetadata().getCreationTimestamp());
-            claim.getMetadata().setCreationTimestamp(created.plusSeconds(secondsOlder).toString());
+            var _ = api.resource(PersistentVolumeClaim.class).create(claim());
+            var _ = api.resource(PersistentVolume.class).create(volume());
+            var said = new ArrayList<String>();
             var pods =
                     new NamespacePods(
                             api,
@@ -58,10 +50,11 @@ final class StorageClassCheckTest {
                             new Timeouts(Duration.ofMinutes(1)),
                             NamespacePods.Level.baseline);
 
-            new StorageClassCheck(api, pods, "kept", _ -> {}).deleteVolumeWith(claim);
+            new StorageClassCheck(api, pods, "kept", said::add).nameRetainedVolume();
 
+            assertEquals(List.of("The class retains its volumes, so delete pv yourself."), said);
             assertEquals(
-                    policy,
+                    "Retain",
                     api.resource(PersistentVolume.class)
                             .require("", "pv")
                             .getSpec()
@@ -85,11 +78,11 @@ final class StorageClassCheckTest {
                 .build();
     }
 
-    private static PersistentVolume volume(String annotation) {
+    private static PersistentVolume volume() {
         return new PersistentVolumeBuilder()
                 .withNewMetadata()
                 .withName("pv")
-                .addToAnnotations(annotation, "x")
+                .addToAnnotations("pv.kubernetes.io/provisioned-by", "nfs.csi.k8s.io")
                 .endMetadata()
                 .withNewSpec()
                 .withAccessModes("ReadWriteOnce")
