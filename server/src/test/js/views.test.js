@@ -138,6 +138,12 @@ test("an old explanation is never green", () => {
     assert.match(loss(withLoss(harmless, null, withoutQuorum)), /As of .*icon unknown/);
 });
 
+test("the explanation of a server that is not upgraded yet shows its findings", () => {
+    const page = withLoss({ ...OUTAGE, summary: undefined, down: undefined });
+
+    assert.match(page, /If this node is lost.*Interrupted Services/);
+});
+
 test("the filter tells ready nodes from those that are not", () => {
     const all = [
         { name: "up", status: "Ready" },

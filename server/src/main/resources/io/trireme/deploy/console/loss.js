@@ -75,7 +75,7 @@ export function nodeLoss(feed, oldView, time) {
         "div.loss",
         {},
         h("h4", {}, title, old || age),
-        h("p", {}, status(old ? "unknown" : tone, loss.summary)),
+        loss.summary && h("p", {}, status(old ? "unknown" : tone, loss.summary)),
         h(
             "dl",
             {},

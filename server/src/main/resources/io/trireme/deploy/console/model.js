@@ -99,8 +99,8 @@
 
 /**
  * @typedef {object} NodeLoss
- * @property {string} summary
- * @property {boolean} down
+ * @property {string} [summary] a server of 0.4.0 sends none
+ * @property {boolean} [down]
  * @property {boolean} survives
  * @property {{servers: string[], voters: number, needed: number, remaining: number, survives: boolean}} quorum
  * @property {{namespace: string, name: string, endpoints: number}[]} services
