@@ -16,7 +16,7 @@ import java.time.Duration;
 
 /** Add-ons of plain manifests beside other managers of their objects' fields. */
 final class AddonFieldsIT {
-    private static final String MAPS = "/api/v1/namespaces/default/configmaps";
+    private static final String DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments";
     private static final String SECRETS = "/api/v1/namespaces/default/secrets";
     private static final String WEBHOOK =
             "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations/mesh";
@@ -36,19 +36,34 @@ final class AddonFieldsIT {
 
     @Test
     void adoptedObjectLosesTheFieldsThatTheManifestDrops() throws Exception {
+        String manifest =
+                """
+                apiVersion: apps/v1
+                kind: Deployment
+                metadata: {name: app}
+                spec:
+                  %s
+                  selector: {matchLabels: {app: app}}
+                  template:
+                    metadata: {labels: {app: app}, annotations: {%s}}
+                    spec: {containers: [{name: c, image: example.test/app:1}]}
+                """;
         cluster.create(
-                MAPS + "?fieldManager=helm&",
-                "{metadata: {name: app}, data: {kept: a, later: b, old: c}}");
-        patch(MAPS + "/app", "controller", "{\"data\": {\"foreign\": \"d\"}}");
-        String manifest = "{apiVersion: v1, kind: ConfigMap, metadata: {name: app}, data: {%s}}";
+                DEPLOYMENTS + "?fieldManager=helm&",
+                manifest.formatted("replicas: 0", "kept: a, later: b, old: c"));
+        patch(
+                DEPLOYMENTS + "/app",
+                "controller",
+                "spec: {template: {metadata: {annotations: {foreign: d}}}}");
+        String annotations = "/spec/template/metadata/annotations";
 
-        add("app", manifest.formatted("kept: a, later: b"));
-        assertFalse(cluster.get(MAPS + "/app").path("data").has("old"));
-        add("app", manifest.formatted("kept: a"));
+        add("app", manifest.formatted("", "kept: a, later: b"));
+        assertFalse(cluster.get(DEPLOYMENTS + "/app").at(annotations).has("old"));
+        add("app", manifest.formatted("", "kept: a"));
 
-        assertEquals(
-                "{\"foreign\":\"d\",\"kept\":\"a\"}",
-                cluster.get(MAPS + "/app").path("data").toString());
+        var live = cluster.get(DEPLOYMENTS + "/app");
+        assertEquals("{\"foreign\":\"d\",\"kept\":\"a\"}", live.at(annotations).toString());
+        assertEquals(0, live.at("/spec/replicas").asInt(-1));
     }
 
     @Test
@@ -98,6 +113,13 @@ final class AddonFieldsIT {
         changeByHandAndAwaitTheRepair();
 
         assertEquals("pilot", field("/metadata/labels/controller"));
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(2))
+                .until(
+                        () ->
+                                cluster.addon(0, "list")
+                                        .contains(
+                                                "pilot keeps changing .metadata.labels.controller"));
         assertEquals("Fail", field("/webhooks/0/failurePolicy"));
     }
 

@@ -92,8 +92,10 @@ final class AddonSync {
             }
             int before = findings.size();
             applyAll(claim(targets), parts.applier()::ensure);
+            boolean waits =
+                    findings.stream().skip(before).anyMatch(one -> one.phase() != Phase.HEALTHY);
             // Later stages need the kinds that this one defines.
-            if (errors || (stage == Stage.DEFINITIONS && findings.size() > before)) {
+            if (errors || (stage == Stage.DEFINITIONS && waits)) {
                 contestRest(manifests, namespace);
                 return false;
             }

@@ -62,7 +62,7 @@ final class Applier {
             String resourceVersion,
             String content,
             Health health,
-            Set<String> taken) {}
+            TakenFields.Result taken) {}
 
     Applier(Ownership ownership, DynamicClient client, ObjectReader reader) {
         this.ownership = ownership;
@@ -80,7 +80,7 @@ final class Applier {
                 Optional.ofNullable(seen.get(object))
                         .filter(one -> one.manifest().equals(manifest.digest()));
         if (last.filter(one -> isSettled(target, one)).isPresent()) {
-            return Health.HEALTHY;
+            return last.get().taken().remark(Health.HEALTHY);
         }
         Optional<JsonNode> found = client.find(target.resource(), object);
         if (found.isEmpty() && appliedBefore && runsOnce(target)) {
@@ -88,14 +88,14 @@ final class Applier {
         }
         boolean unchanged =
                 last.isPresent() && found.map(Applier::content).equals(last.map(Seen::content));
-        Set<String> taken = last.map(Seen::taken).orElse(Set.of());
+        TakenFields.Result taken = last.map(Seen::taken).orElse(TakenFields.Result.NONE);
         JsonNode live;
         if (unchanged) {
             live = found.orElseThrow();
         } else {
             ObjectNode body = ownership.mark(manifest, object);
             if (found.isPresent()) {
-                taken = TakenFields.leave(ownership, object, found.get(), body, taken);
+                taken = TakenFields.leave(ownership, object, found.get(), body, taken.taken());
                 takeOverFields(target, found.get());
             }
             live = apply(target, body, found.filter(_ -> !appliedBefore));
@@ -103,7 +103,7 @@ final class Applier {
         Health health = Health.of(object, live);
         String version = live.at("/metadata/resourceVersion").asString("");
         seen.put(object, new Seen(manifest.digest(), version, content(live), health, taken));
-        return new Causes(reader).explain(object, live, health);
+        return taken.remark(new Causes(reader).explain(object, live, health));
     }
 
     private void takeOverFields(Target target, JsonNode live) throws InterruptedException {
@@ -185,7 +185,7 @@ final class Applier {
                         live.get().at("/metadata/resourceVersion").asString(""),
                         "",
                         health,
-                        Set.of()));
+                        TakenFields.Result.NONE));
         return new Causes(reader).explain(object, live.get(), health);
     }
 

@@ -3,6 +3,7 @@ package io.trireme.deploy.addons;
 import io.trireme.api.apply.FieldSet;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -18,6 +19,10 @@ final class EarlierManagers {
     /** These apply whole manifests, so the add-on's manifest replaces theirs. */
     private static final Set<String> INSTALLERS =
             Set.of("helm", "kubectl", "kubectl-client-side-apply", "kubectl-last-applied");
+
+    /** A manifest that omits this field must not scale an adopted workload down to 1. */
+    private static final FieldSet REPLICAS =
+            FieldSet.parse(JsonMapper.shared().readTree("{\"f:spec\": {\"f:replicas\": {}}}"));
 
     private EarlierManagers() {}
 
@@ -42,7 +47,10 @@ final class EarlierManagers {
                         .filter(entry -> manager(entry).equals(ownership.fieldManager()))
                         .findFirst()
                         .map(EarlierManagers::fields);
-        if (own.isEmpty() && (Ownership.holdsData(object) || object.hasKind("Secret"))) {
+        if (own.isEmpty()
+                && (Ownership.holdsData(object)
+                        || object.hasKind("Secret")
+                        || object.hasKind("ConfigMap"))) {
             return Optional.empty();
         }
         ArrayNode planned = JsonNodeFactory.instance.arrayNode();
@@ -64,6 +72,9 @@ final class EarlierManagers {
             } else {
                 adopted.set("fieldsV1", fields(adopted).union(fields(entry)).toJson());
             }
+        }
+        if (adopted != null) {
+            adopted.set("fieldsV1", fields(adopted).difference(REPLICAS).toJson());
         }
         return Optional.of(planned).filter(_ -> !entries.isEmpty() && !planned.equals(entries));
     }

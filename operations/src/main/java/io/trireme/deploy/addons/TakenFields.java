@@ -1,10 +1,13 @@
 package io.trireme.deploy.addons;
 
+import io.trireme.deploy.addons.AddonStatus.Phase;
+
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -25,6 +28,27 @@ final class TakenFields {
     private final ObjectRef object;
     private final Set<String> takenBefore;
     private final SortedSet<String> taken = new TreeSet<>();
+    private final SortedSet<String> contested = new TreeSet<>();
+
+    /**
+     * Fields, each with its manager.
+     *
+     * @param taken all that controllers have changed
+     * @param contested those that are left to a controller because it changed them twice
+     */
+    record Result(Set<String> taken, List<String> contested) {
+        static final Result NONE = new Result(Set.of(), List.of());
+
+        /** Tells the operator of a healthy object that it differs from its manifest. */
+        Health remark(Health health) {
+            return contested.isEmpty() || !health.equals(Health.HEALTHY)
+                    ? health
+                    : new Health(
+                            Phase.HEALTHY,
+                            "it differs from its manifest, because "
+                                    + String.join(", and ", contested));
+        }
+    }
 
     private TakenFields(ObjectRef object, Set<String> takenBefore) {
         this.object = object;
@@ -34,10 +58,9 @@ final class TakenFields {
     /**
      * Removes the fields that are left to controllers from the body of an apply.
      *
-     * @param takenBefore the result for the previous apply of the same manifest
-     * @return every field that a controller has taken, with its manager
+     * @param takenBefore from the previous apply of the same manifest
      */
-    static Set<String> leave(
+    static Result leave(
             Ownership ownership,
             ObjectRef object,
             JsonNode live,
@@ -58,28 +81,32 @@ final class TakenFields {
         for (JsonNode entry : entries) {
             String manager = EarlierManagers.manager(entry);
             if (!EarlierManagers.isCommand(manager) && !manager.equals(ownership.fieldManager())) {
-                fields.visit(manager + " ", entry.path("fieldsV1"), own, live, body);
+                fields.visit(manager + " keeps changing ", entry.path("fieldsV1"), own, live, body);
             }
         }
-        return fields.taken;
+        return new Result(fields.taken, List.copyOf(fields.contested));
     }
 
     /** A field that the add-on still owns differs because the manifest has changed. */
     private void visit(String path, JsonNode theirs, JsonNode own, JsonNode live, JsonNode body) {
         for (var child : theirs.properties()) {
             String key = child.getKey();
+            String field = path + (key.startsWith("f:") ? "." : "") + key.replaceFirst("^.:", "");
             JsonNode actual = find(live, key).orElse(MissingNode.getInstance());
             JsonNode wanted = find(body, key).orElse(actual);
             if (actual.isMissingNode() || wanted.equals(actual)) {
                 continue;
             }
             if (!child.getValue().isEmpty()) {
-                visit(path + key, child.getValue(), own.path(key), actual, wanted);
+                visit(field, child.getValue(), own.path(key), actual, wanted);
             } else if (key.startsWith("f:") && !own.has(key) && body instanceof ObjectNode parent) {
                 String name = key.substring(2);
-                taken.add(path + key);
-                if (takenBefore.contains(path + key) || isNeverReset(name, actual)) {
+                taken.add(field);
+                if (isNeverReset(name, actual)) {
                     parent.remove(name);
+                } else if (takenBefore.contains(field)) {
+                    parent.remove(name);
+                    contested.add(field);
                 }
             }
         }
