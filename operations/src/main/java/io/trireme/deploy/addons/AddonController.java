@@ -19,6 +19,7 @@ final class AddonController implements AutoCloseable {
     private final ObjectReader reader;
     private final Predicate<GroupVersionKind> served;
     private final Map<String, AddonWorker> workers = new TreeMap<>();
+    private final ManifestBudget budget = new ManifestBudget(Runtime.getRuntime().maxMemory() / 16);
     private Optional<Fence> fence = Optional.empty();
     private boolean closed;
 
@@ -76,6 +77,7 @@ final class AddonController implements AutoCloseable {
                         new AddonSync.Parts(
                                 ownership, store, fence.orElseThrow(), client, reader, applier),
                         served,
+                        budget,
                         spec);
         worker.start();
         return worker;

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /** The thread that repeats {@link AddonSync} for one add-on, during one term of the leader. */
-final class AddonWorker {
+final class AddonWorker implements ManifestBudget.Holder {
     private static final Logger log = LoggerFactory.getLogger(AddonWorker.class);
 
     private static final Duration PAUSE_MIN = Duration.ofMillis(250);
@@ -34,19 +34,26 @@ final class AddonWorker {
     private final String name;
     private final AddonSync.Parts parts;
     private final Predicate<GroupVersionKind> served;
-    private final ReleaseObserver release = new ReleaseObserver();
+    private final ManifestBudget budget;
     private final Semaphore wakeUps = new Semaphore(0);
     private final Thread thread;
     private volatile Spec latest;
     private volatile boolean stopped;
     private Optional<Bundle> bundle = Optional.empty();
+    private ReleaseObserver release = new ReleaseObserver();
+    private boolean dropped;
     private String version = "";
     private boolean failing;
     private long failingSinceNanos;
     private Duration pause = PAUSE_MIN;
     private Phase logged = Phase.PROGRESSING;
 
-    AddonWorker(AddonSync.Parts parts, Predicate<GroupVersionKind> served, Spec spec) {
+    AddonWorker(
+            AddonSync.Parts parts,
+            Predicate<GroupVersionKind> served,
+            ManifestBudget budget,
+            Spec spec) {
+        this.budget = budget;
         this.name = parts.ownership().addon();
         this.parts = parts;
         this.served = served;
@@ -75,11 +82,32 @@ final class AddonWorker {
     private void run() {
         try {
             while (!stopped) {
-                var _ = wakeUps.tryAcquire(attempt().toMillis(), TimeUnit.MILLISECONDS);
+                var _ =
+                        wakeUps.tryAcquire(
+                                budget.run(this, this::attempt).toMillis(), TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException _) {
             // Stopped.
+        } finally {
+            budget.release(this);
         }
+    }
+
+    @Override
+    public boolean mustUnpack() {
+        return dropped || !latest.version().equals(version);
+    }
+
+    @Override
+    public long unpackedBytes() {
+        return bundle.map(Bundle::sizeBytes).orElse(0L) + release.sizeBytes();
+    }
+
+    @Override
+    public void dropUnpacked() {
+        bundle = Optional.empty();
+        release = new ReleaseObserver();
+        dropped = true;
     }
 
     private Duration attempt() throws InterruptedException {
@@ -199,6 +227,7 @@ final class AddonWorker {
                 throw new OutdatedException();
             }
             bundle = Optional.of(Bundle.unpack(packed));
+            dropped = false;
         }
         return bundle.get();
     }

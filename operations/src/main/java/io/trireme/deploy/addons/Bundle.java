@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
@@ -80,6 +81,14 @@ record Bundle(
 
     List<Manifest> hooks() {
         return chart.map(Chart::hooks).orElse(List.of());
+    }
+
+    /** About the heap that the manifests take. */
+    long sizeBytes() {
+        return Stream.of(manifests, alternative, hooks())
+                .flatMap(List::stream)
+                .mapToLong(one -> one.json().length())
+                .sum();
     }
 
     /** Names the kinds that the alternative still needs, if the cluster has some of the others. */

@@ -44,4 +44,9 @@ final class ReleaseObserver {
             pass.prune(spec);
         }
     }
+
+    /** About the heap that the release's text and its objects take. */
+    long sizeBytes() {
+        return latest.map(one -> 2L * one.manifest().length()).orElse(0L);
+    }
 }
