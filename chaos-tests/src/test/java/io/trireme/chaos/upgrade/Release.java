@@ -15,7 +15,8 @@ import java.util.Optional;
 public enum Release {
     FIRST("fef58ccf", ""),
     SECOND("9a562a6d", "2"),
-    THIRD("67410080", "3");
+    THIRD("67410080", "3"),
+    FOURTH("7d5273992", "4");
 
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(30);
     private static final String BUILD =
@@ -35,8 +36,8 @@ public enum Release {
 
     /**
      * The built checkout that {@code -Dtrireme.release} or {@code TRIREME_RELEASE} names, or else
-     * one that is built from git history and kept in {@code target/}. For the second and third
-     * release, both names end with 2 and 3.
+     * one that is built from git history and kept in {@code target/}. For the later releases, both
+     * names end with 2, 3 or 4.
      */
     public TriremeScript require() throws IOException, InterruptedException {
         Optional<String> named =
@@ -67,11 +68,13 @@ public enum Release {
     }
 
     /**
-     * The releases have no options for servers alone. The third needs C2, because its servers hash
-     * a whole package within one request.
+     * The first releases have no options for servers alone. The later ones need C2, because their
+     * servers hash a whole package within one request.
      */
     private TriremeScript script(Path launcher) {
         return new TriremeScript(launcher)
-                .with("TRIREME_JAVA_OPTIONS", this == THIRD ? "" : "-XX:TieredStopAtLevel=1");
+                .with(
+                        "TRIREME_JAVA_OPTIONS",
+                        this == FIRST || this == SECOND ? "-XX:TieredStopAtLevel=1" : "");
     }
 }

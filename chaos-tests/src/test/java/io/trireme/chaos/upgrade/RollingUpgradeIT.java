@@ -54,9 +54,21 @@ final class RollingUpgradeIT {
 
     @Test
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
-    void commandOfTheThirdReleaseAppliesThisBuild() throws Exception {
+    void lastReleaseIsUpgradedAndRolledBack() throws Exception {
+        try (var upgrade = RollingUpgrade.start(Release.FOURTH)) {
+            try {
+                upgradeUnderLoad(upgrade, 3);
+            } finally {
+                upgrade.cluster().copyLogs(Path.of("target", "upgrade-logs", "last"));
+            }
+        }
+    }
+
+    @Test
+    @Timeout(value = 60, unit = TimeUnit.MINUTES)
+    void commandOfTheLastReleaseAppliesThisBuild() throws Exception {
         String build = TriremeScript.require().script().getParent().toString();
-        try (var upgrade = RollingUpgrade.start(Release.THIRD)) {
+        try (var upgrade = RollingUpgrade.start(Release.FOURTH)) {
             RunningCluster cluster = upgrade.cluster();
             Kubectl kubectl = deploy(cluster);
             String pods = pods(kubectl);
@@ -66,7 +78,7 @@ final class RollingUpgradeIT {
                 upgrade.old().trireme("upgrade apply", "--yes", build).requireSuccess();
                 workload.judge().requireKept(WRITES_MIN);
             } finally {
-                cluster.copyLogs(Path.of("target", "upgrade-logs", Release.THIRD.name()));
+                cluster.copyLogs(Path.of("target", "upgrade-logs", Release.FOURTH.name()));
             }
 
             assertEquals(pods, pods(kubectl));
