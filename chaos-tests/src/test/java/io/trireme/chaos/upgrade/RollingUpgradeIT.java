@@ -72,7 +72,8 @@ final class RollingUpgradeIT {
             RunningCluster cluster = upgrade.cluster();
             Kubectl kubectl = deploy(cluster);
             String pods = pods(kubectl);
-            assertCommandsWork(cluster, "before");
+            assertCommandsWork(cluster);
+            backUp(cluster, "before").requireSuccess();
 
             try (var workload = Workload.start(cluster.endpoints(), NAMESPACE, "upgrade")) {
                 upgrade.old().trireme("upgrade apply", "--yes", build).requireSuccess();
@@ -85,7 +86,9 @@ final class RollingUpgradeIT {
             for (String server : cluster.servers()) {
                 assertRuns(Path.of(build), cluster.process(server));
             }
-            assertCommandsWork(upgrade.old(), "after");
+            assertCommandsWork(upgrade.old());
+            assertFails(1, "is a backup of cluster version 4", backUp(upgrade.old(), "after"));
+            backUp(cluster, "after").requireSuccess();
         }
     }
 
@@ -103,7 +106,7 @@ final class RollingUpgradeIT {
     }
 
     /** For the commands of one build and the servers of another. */
-    private static void assertCommandsWork(RunningCluster cluster, String backup) throws Exception {
+    private static void assertCommandsWork(RunningCluster cluster) throws Exception {
         for (String command :
                 List.of(
                         "status",
@@ -116,8 +119,10 @@ final class RollingUpgradeIT {
                         "token create")) {
             cluster.trireme(command).requireSuccess();
         }
-        cluster.trireme("store backup", cluster.folder().resolveSibling(backup).toString())
-                .requireSuccess();
+    }
+
+    private static Result backUp(RunningCluster cluster, String name) throws Exception {
+        return cluster.trireme("backup create", cluster.folder().resolveSibling(name).toString());
     }
 
     private static void upgradeUnderLoad(RollingUpgrade upgrade, int oldVersion) throws Exception {
