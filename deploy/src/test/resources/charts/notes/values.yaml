@@ -3,3 +3,4 @@ claim: true
 host: old
 password: ""
 extra: {}
+login: {}

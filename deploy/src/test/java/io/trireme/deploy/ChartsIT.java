@@ -185,6 +185,20 @@ final class ChartsIT {
     }
 
     @Test
+    void secretThatBecomesAHookSurvivesTheUpgrade() throws Exception {
+        addNotes(0, "hooked", "--set=password=a", "--set=login.password=b");
+
+        addNotes(
+                0,
+                "hooked",
+                "--set=password=a",
+                "--set=login.password=b",
+                "--set=login.hook=pre-upgrade");
+
+        assertTrue(cluster.exists("/api/v1/namespaces/hooked/secrets/login"));
+    }
+
+    @Test
     void unknownFieldIsAcceptedWhereHelmAcceptsIt() throws Exception {
         var install =
                 new ArrayList<>(

@@ -11,6 +11,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** A command's view of a chart's add-on and its Helm release, as they were before the change. */
 public final class ChartRelease {
@@ -29,6 +31,9 @@ public final class ChartRelease {
 
     /** The steps that the servers' plan lacks. */
     private final List<Step> steps = new ArrayList<>();
+
+    /** The kept objects that Helm has deleted in order to create them as hooks. */
+    private final Set<ObjectRef> replaced = ConcurrentHashMap.newKeySet();
 
     public ChartRelease(ApiClient api, String name, String namespace, AddonRoutes.Context context)
             throws InterruptedException {
@@ -193,19 +198,20 @@ public final class ChartRelease {
                         live.path("kind").asString(),
                         live.at("/metadata/namespace").asString(""),
                         live.at("/metadata/name").asString());
-        var hook = List.of(object.toString(), object.inNamespace("").toString());
-        if (live.at("/metadata/annotations").has(Hook.ANNOTATION)
-                || steps.stream()
-                        .anyMatch(
-                                step ->
-                                        step.action().equals("run")
-                                                && hook.contains(step.object()))) {
-            return !Ownership.holdsData(object);
+        boolean runs = has(steps, "run", object) || has(steps, "run", object.inNamespace(""));
+        if (runs || live.at("/metadata/annotations").has(Hook.ANNOTATION)) {
+            // Helm replaces an object that has become a hook, and then prunes it as a leftover.
+            return !Ownership.holdsData(object)
+                    && (!has(plan.steps(), "keep", object) || (runs && replaced.add(object)));
         }
-        return plan.steps().stream()
+        return has(plan.steps(), "delete", object);
+    }
+
+    private static boolean has(List<Step> steps, String action, ObjectRef object) {
+        return steps.stream()
                 .anyMatch(
                         step ->
-                                step.action().equals("delete")
+                                step.action().equals(action)
                                         && step.object().equals(object.toString()));
     }
 }
