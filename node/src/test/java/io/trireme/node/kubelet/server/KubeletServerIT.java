@@ -242,7 +242,12 @@ final class KubeletServerIT {
             assertEquals("HTTP/1.1 401", new String(socket.getInputStream().readNBytes(12), UTF_8));
         }
         server.close();
-        assertThrows(IOException.class, () -> new Socket(free, port).close());
+        // The JDK closes a registered socket at its selector's next turn.
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(
+                        () ->
+                                assertThrows(
+                                        IOException.class, () -> new Socket(free, port).close()));
     }
 
     @Test
