@@ -104,6 +104,7 @@ final class EarlierManagers {
     }
 
     private static FieldSet fields(JsonNode entry) {
-        return FieldSet.parse(entry.path("fieldsV1"));
+        return FieldSet.parse(
+                entry.optional("fieldsV1").orElseGet(JsonNodeFactory.instance::objectNode));
     }
 }
