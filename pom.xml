@@ -39,12 +39,12 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
-    <ratis.version>3.3.0</ratis.version>
-    <grpc.version>1.83.1</grpc.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <jackson.version>3.1.7</jackson.version>
+    <ratis.version>3.3.1</ratis.version>
+    <grpc.version>1.86.0</grpc.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <jackson.version>3.3.1</jackson.version>
     <fabric8.version>8.0.0</fabric8.version>
-    <error-prone.version>2.52.0</error-prone.version>
+    <error-prone.version>2.54.0</error-prone.version>
     <google-java-format.version>1.37.0</google-java-format.version>
     <!-- JVMs that a module's integration tests run in, side by side; those that mostly wait have more. -->
     <it.forks>1</it.forks>
@@ -55,8 +55,6 @@
     <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -Dkeystore.pkcs12.keyPbeIterationCount=1 ${test.hang.args}</test.jvm.args>
     <!-- A clean-up that hangs is interrupted, and every timeout prints all threads. -->
     <test.hang.args>-Djunit.jupiter.execution.timeout.aftereach.method.default=10m -Djunit.jupiter.execution.timeout.afterall.method.default=10m -Djunit.jupiter.execution.timeout.threaddump.enabled=true</test.hang.args>
-    <!-- -Dquick: no formatter and no Error Prone, for the inner loop only. -->
-    <error-prone.arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:MissingSummary:OFF -Xep:InlineMeSuggester:OFF -Xep:EqualsGetClass:OFF</error-prone.arg>
     <format.skip>false</format.skip>
     <aot.skip>false</aot.skip>
     <!-- Unlike maven.test.skip, this keeps the test jars, without which other modules do not resolve. -->
@@ -68,9 +66,6 @@
     <lane.unit.skip>false</lane.unit.skip>
     <lane.others.skip>false</lane.others.skip>
     <lane.clusters.skip>false</lane.clusters.skip>
-    <!-- For a Maven on an older JDK, which uses the toolchain; see the profile jdk-25. -->
-    <maven.compiler.fork>true</maven.compiler.fork>
-    <java.executable>java</java.executable>
   </properties>
 
   <!-- A dependency needs a reason, here. -->
@@ -107,37 +102,37 @@
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-api</artifactId><version>${ratis.version}</version></dependency>
-      <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-thirdparty-misc</artifactId><version>1.1.0</version></dependency>
+      <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-thirdparty-misc</artifactId><version>1.1.2</version></dependency>
       <!-- RocksDB: the store's state on disk; its checkpoints are the store's snapshots. -->
-      <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>11.8.1</version></dependency>
+      <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>11.14.0</version></dependency>
       <!-- gRPC and protobuf: etcd's API and the container runtime's (CRI), over the same Netty. -->
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-bom</artifactId><version>${protobuf.version}</version><type>pom</type><scope>import</scope></dependency>
       <!-- Netty: HTTP for the API server and the kubelet, and the codec of the cluster DNS. -->
-      <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>4.2.18.Final</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>4.2.22.Final</version><type>pom</type><scope>import</scope></dependency>
       <!-- Native TLS for the API server: several times the JDK's handshake and cipher speed. -->
-      <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>2.0.84.Final</version></dependency>
-      <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>2.0.84.Final</version><classifier>linux-x86_64</classifier></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>2.0.87.Final</version></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>2.0.87.Final</version><classifier>linux-x86_64</classifier></dependency>
       <!-- Jackson 3: JSON trees and streams; the same generation that fabric8's models use. -->
       <dependency><groupId>tools.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <!-- SnakeYAML reads YAML 1.1, as a Kubernetes API server does; Jackson 3's YAML reads 1.2. -->
       <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>2.7</version></dependency>
       <!-- RE2/J: patterns in schemas of custom resources are RE2's, refused in its words, and cost linear time. -->
-      <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>1.8</version></dependency>
+      <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>1.9</version></dependency>
       <!-- CEL for Java: the grammar and type checker of rules that custom resources declare. What it
            evaluates has no cost limit, so evaluation is ours (docs/decisions). -->
-      <dependency><groupId>dev.cel</groupId><artifactId>cel</artifactId><version>0.14.0</version></dependency>
+      <dependency><groupId>dev.cel</groupId><artifactId>cel</artifactId><version>0.15.0</version></dependency>
       <!-- Guava: bounded caches. CEL and gRPC need it too, and would bring its Android build. -->
-      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.7.2-jre</version></dependency>
+      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.8.0-jre</version></dependency>
       <!-- fabric8: typed Kubernetes models for clients and controllers; its client is a test peer. -->
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client-bom</artifactId><version>${fabric8.version}</version><type>pom</type><scope>import</scope></dependency>
       <!-- Tests run a real operator. It uses the fabric8 client above. -->
-      <dependency><groupId>io.javaoperatorsdk</groupId><artifactId>operator-framework-core</artifactId><version>5.3.2</version></dependency>
+      <dependency><groupId>io.javaoperatorsdk</groupId><artifactId>operator-framework-core</artifactId><version>5.5.0</version></dependency>
       <!-- The official Java client: an independent client in tests, and the source of the field
            descriptions that `kubectl explain` shows (read while building, never committed). -->
-      <dependency><groupId>io.kubernetes</groupId><artifactId>client-java</artifactId><version>27.0.0</version></dependency>
-      <dependency><groupId>io.kubernetes</groupId><artifactId>client-java-api</artifactId><version>27.0.0</version></dependency>
-      <dependency><groupId>io.kubernetes</groupId><artifactId>client-java-proto</artifactId><version>27.0.0</version><classifier>sources</classifier></dependency>
+      <dependency><groupId>io.kubernetes</groupId><artifactId>client-java</artifactId><version>27.0.1</version></dependency>
+      <dependency><groupId>io.kubernetes</groupId><artifactId>client-java-api</artifactId><version>27.0.1</version></dependency>
+      <dependency><groupId>io.kubernetes</groupId><artifactId>client-java-proto</artifactId><version>27.0.1</version><classifier>sources</classifier></dependency>
       <!-- Dropwizard Metrics: the one registry of a process. -->
       <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>4.2.40</version></dependency>
       <!-- Bouncy Castle: makes the cluster CA and certificates; the JDK can read them, not make them. -->
@@ -145,29 +140,31 @@
       <!-- Its provider alone: bcrypt, in which etcd keeps passwords, for the store's etcd API; ASN.1 of its key files and of certificate requests. -->
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>1.87</version></dependency>
       <!-- Nimbus JOSE: parses key sets and verifies the JWTs of OpenID Connect issuers. -->
-      <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.10</version></dependency>
+      <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.11.2</version></dependency>
       <!-- The AWS SDK's S3 client, over the JDK's HTTP: signing, retries and the quirks of S3 servers, for the off-site archive. -->
       <dependency>
-        <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>2.59.7</version>
+        <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>2.61.10</version>
         <exclusions>
           <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
           <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
           <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
         </exclusions>
       </dependency>
-      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><version>2.59.7</version></dependency>
+      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><version>2.61.10</version></dependency>
       <!-- picocli: the command line of `trireme`. -->
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>4.7.7</version></dependency>
       <!-- SLF4J and Logback: logs with key-values. -->
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>2.0.20</version></dependency>
-      <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.5.38</version></dependency>
+      <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.6.10</version></dependency>
       <!-- gRPC logs by java.util.logging; this brings it to the same log. -->
       <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId><version>2.0.20</version></dependency>
 
       <!-- Tests -->
-      <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>5.14.4</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>4.3.0</version></dependency>
-      <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>1.5.0</version></dependency>
+      <!-- JUnit stays at its fifth generation. -->
+      <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>5.14.5</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>4.4.1</version></dependency>
+      <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>1.5.1</version></dependency>
+      <!-- Not 1.10, which prints unrelated text into every test log. -->
       <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><version>1.9.3</version></dependency>
       <!-- Jazzer: coverage-guided fuzzing of our parsers, at night. Not its JUnit extension, which fuzzes only one target in a run. -->
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>0.30.0</version></dependency>
@@ -191,14 +188,14 @@
     <pluginManagement>
       <plugins>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.8.1</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin>
           <!-- Writes a package's bill of materials. Only package.sh runs it. -->
-          <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.1</version>
+          <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.3</version>
           <configuration>
             <projectType>application</projectType>
             <outputName>trireme.cdx</outputName>
@@ -208,17 +205,17 @@
           </configuration>
         </plugin>
         <plugin>
-          <!-- Generates the messages and stubs of etcd's API and of CRI. 3.10.3 is the last for Maven 3.8. -->
-          <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>3.10.3</version>
+          <!-- Generates the messages and stubs of etcd's API and of CRI. -->
+          <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>5.1.14</version>
           <configuration>
-            <protocVersion>${protobuf.version}</protocVersion>
+            <protoc>${protobuf.version}</protoc>
             <sourceDirectories><sourceDirectory>src/main/proto</sourceDirectory></sourceDirectories>
-            <binaryMavenPlugins>
-              <binaryMavenPlugin>
+            <plugins>
+              <plugin kind="binary-maven">
                 <groupId>io.grpc</groupId><artifactId>protoc-gen-grpc-java</artifactId><version>${grpc.version}</version>
                 <options>@generated=omit</options>
-              </binaryMavenPlugin>
-            </binaryMavenPlugins>
+              </plugin>
+            </plugins>
           </configuration>
         </plugin>
         <plugin>
@@ -227,39 +224,22 @@
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <!-- A compiler that lives for seconds: half the processor time of javac's defaults. -->
-              <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
-              <arg>-J-XX:+UseTransparentHugePages</arg>
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:+UseSerialGC</arg>
               <!-- -path: a module that has no classes yet is a bad path element to those above it. -->
-              <arg>-Xlint:all,-processing,-serial,-classfile,-path</arg>
+              <!-- -fallthrough: protoc generates such cases; Error Prone checks ours. -->
+              <arg>-Xlint:all,-processing,-serial,-classfile,-path,-fallthrough</arg>
               <arg>-Werror</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>${error-prone.arg}</arg>
+              <arg>-proc:none</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
-            </annotationProcessorPaths>
           </configuration>
           <executions>
             <execution><id>default-testCompile</id><configuration><skip>${test.compile.skip}</skip></configuration></execution>
           </executions>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version>
           <configuration>
             <argLine>${test.jvm.args} -Xmx1g ${test.jit.args}</argLine>
             <systemPropertyVariables>
@@ -269,7 +249,7 @@
           </configuration>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.7.0</version>
           <configuration>
             <argLine>${test.jvm.args} -Xmx1536m ${test.jit.args}</argLine>
             <forkCount>${it.forks}</forkCount>
@@ -286,12 +266,18 @@
     </pluginManagement>
     <plugins>
       <plugin>
-        <!-- Finds a JDK 25 in the usual folders, whatever JDK runs Maven itself. -->
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-toolchains-plugin</artifactId><version>3.3.0</version>
+        <!-- One warm javac in Maven's own JVM compiles all modules. .mvn/jvm.config opens it to Error Prone. -->
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.8.0</version>
+        <inherited>false</inherited>
         <executions>
           <execution>
-            <goals><goal>select-jdk-toolchain</goal></goals>
-            <configuration><version>[25,26)</version></configuration>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion><version>[25,26)</version></requireJavaVersion>
+                <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
+              </rules>
+            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -322,7 +308,7 @@
         <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
         <inherited>false</inherited>
         <configuration>
-          <executable>${java.executable}</executable>
+          <executable>${java.home}/bin/java</executable>
           <skip>${format.skip}</skip>
         </configuration>
         <executions>
@@ -346,37 +332,19 @@
 
   <profiles>
     <profile>
+      <!-- No formatter and no Error Prone, for the inner loop only. -->
       <id>quick</id>
       <activation><property><name>quick</name></property></activation>
       <properties>
-        <error-prone.arg>-proc:none</error-prone.arg>
         <format.skip>true</format.skip>
         <aot.skip>true</aot.skip>
       </properties>
     </profile>
     <profile>
-      <!-- One warm javac in Maven's JVM compiles all modules. .mvn/jvm.config opens it to Error Prone. -->
-      <id>jdk-25</id>
-      <activation><jdk>[25,26)</jdk></activation>
-      <properties>
-        <maven.compiler.fork>false</maven.compiler.fork>
-        <java.executable>${java.home}/bin/java</java.executable>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-toolchains-plugin</artifactId>
-            <executions><execution><id>default</id><phase>none</phase></execution></executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
       <!-- As a plugin of javac, Error Prone is loaded anew for each compilation, which takes seconds.
-           Maven's adapter for it loads it once. The options are those of error-prone.arg. -->
-      <id>error-prone-in-maven</id>
-      <activation><jdk>[25,26)</jdk><property><name>!quick</name></property></activation>
-      <properties><error-prone.arg>-proc:none</error-prone.arg></properties>
+           Maven's adapter for it loads it once. -->
+      <id>error-prone</id>
+      <activation><property><name>!quick</name></property></activation>
       <build>
         <pluginManagement>
           <plugins>
@@ -391,12 +359,10 @@
                   <arg>-Xep:InlineMeSuggester:OFF</arg>
                   <arg>-Xep:EqualsGetClass:OFF</arg>
                 </compilerArgs>
-                <annotationProcessorPaths combine.self="override"/>
               </configuration>
               <dependencies>
                 <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></dependency>
-                <!-- Maven 3.8 does not find the component in 2.16.2, which is compiled for Java 17. -->
-                <dependency><groupId>org.codehaus.plexus</groupId><artifactId>plexus-compiler-javac-errorprone</artifactId><version>2.15.0</version></dependency>
+                <dependency><groupId>org.codehaus.plexus</groupId><artifactId>plexus-compiler-javac-errorprone</artifactId><version>2.16.2</version></dependency>
               </dependencies>
             </plugin>
           </plugins>

@@ -70,7 +70,7 @@
           <execution>
             <id>write-descriptions</id><phase>process-classes</phase><goals><goal>exec</goal></goals>
             <configuration>
-              <executable>${java.executable}</executable>
+              <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>${project.basedir}/build/Descriptions.java</argument>
                 <argument>${project.build.directory}/tools/client-java-api.jar</argument>

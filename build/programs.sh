@@ -30,24 +30,22 @@ need_jdk() {
   export JAVA_HOME
 }
 
-# The JDK comes first, so that Maven's package does not bring an older one along.
+# Distributions package an older Maven than the build needs.
 need_build_programs() {
   need_jdk
-  if command -v mvn >/dev/null; then return 0; fi
-  echo "trireme: Maven is missing; trying to install it" >&2
-  if install_package maven; then echo "trireme: installed maven" >&2; else download_maven; fi
+  if ! command -v mvn >/dev/null || [[ $(mvn --version) =~ Apache\ Maven\ 3\.[0-9]\. ]]; then download_maven; fi
 }
 
 # Puts a Maven on the PATH without root. MVNW_REPOURL names a mirror, as for Maven's wrapper.
 download_maven() {
-  local version=3.9.11 sha256=0d7125e8c91097b36edb990ea5934e6c68b4440eef4ea96510a0f6815e7eeadb
+  local version=3.10.3 sha256=2de8fb0ea3128cf57d070602a2aa05821647943e1e09bd36f29eb1f7b2bd935d
   local name=apache-maven-$version tools=${root:?}/target/tools
   local url=${MVNW_REPOURL:-https://repo.maven.apache.org/maven2}/org/apache/maven/apache-maven/$version/$name-bin.zip
   if [ ! -x "$tools/$name/bin/mvn" ]; then
     echo "trireme: downloading Maven $version to $tools" >&2
     mkdir -p "$tools"
     "$JAVA_HOME/bin/java" "$root/build/Download.java" "$url" "$sha256" "$tools/$name.zip" ||
-      fail "Maven is missing and could not be downloaded; install Maven 3.8 or later"
+      fail "Maven 3.10 is missing and could not be downloaded; put it on the PATH"
     (cd "$tools" && "$JAVA_HOME/bin/jar" xf "$name.zip" && rm "$name.zip" && chmod +x "$name/bin/mvn")
   fi
   PATH=$tools/$name/bin:$PATH

@@ -33,8 +33,7 @@ need_test_programs() {
   need rpmbuild "tests verify packages" rpm rpm-build
   need cpio "tests unpack an rpm" cpio
   need shellcheck "it checks the shell scripts" shellcheck
-  need node "it checks the console's JavaScript" nodejs
-  need npm "it installs ESLint and TypeScript" npm
+  need_node_js
   need chromium "tests open the console in it" chromium
   need chromedriver "tests drive Chromium with it" chromium-driver
   need curl "tests call an S3 server and an Ingress with it" curl
@@ -48,6 +47,15 @@ need_test_programs() {
   need_without_service prometheus "tests scrape a cluster with it" prometheus
   need_without_service promtool "it tests the alerts" prometheus promtool
   need_host_packages
+}
+
+# It checks the console's JavaScript. Distributions package an older one.
+need_node_js() {
+  PATH=$PWD/target/tools/node/bin:$PATH
+  if node -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)' 2>/dev/null; then return 0; fi
+  command -v micromamba >/dev/null || fail "Node.js 26 is missing; put it on the PATH, or install micromamba"
+  micromamba create -q -y -p "$PWD/target/tools/node" -c conda-forge nodejs=26
+  hash -r
 }
 
 # Tests try the manual's firewall commands, and the exemption from needrestart.
@@ -175,8 +183,7 @@ start_lane() {
 }
 
 run_quick_tests() {
-  need_jdk
-  command -v mvn >/dev/null || download_maven
+  need_build_programs
   maven+=(-Dquick -Dsimulation.seeds=200)
   exclude root
   exclude linux
@@ -242,8 +249,7 @@ name_left_out() {
 }
 
 run_tests() {
-  # Two Mavens 3.8 that resume downloads would write to the same partial file.
-  local quick='' groups='' maven=(mvn -B -ntp -Dstyle.color=never -Daether.connector.resumeDownloads=false)
+  local quick='' groups='' maven=(mvn -B -ntp -Dstyle.color=never)
   local maven_in_root=("${maven[@]}")
   while [ $# != 0 ]; do
     case $1 in

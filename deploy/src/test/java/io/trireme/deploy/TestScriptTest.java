@@ -57,6 +57,7 @@ final class TestScriptTest {
                 "bin/mvn",
                 """
                 case $* in
+                  --version) echo 'Apache Maven 3.10.3' ;;
                   *' validate') exec maven/format ;;
                   *' verify') exec maven/build ;;
                   *lane.others.skip*surefire:test) exec maven/unit ;;

@@ -72,6 +72,7 @@ final class TriremeScriptTest {
                 maven,
                 """
                 #!/bin/sh
+                [ "$1" != --version ] || exec echo 'Apache Maven 3.10.3'
                 for argument; do case $argument in -Ddist=*) dist=${argument#-Ddist=} ;; esac; done
                 [ -e '%s' ] && mkdir -p "$dist/lib" && : >"$dist/lib/new.jar" && exit %d
                 """
@@ -124,6 +125,19 @@ final class TriremeScriptTest {
         assertTrue(Files.readString(installed).contains(" -o DPkg::Lock::Timeout="), output);
         assertTrue(output.contains("trireme: running: sudo apt-get update"), output);
         assertTrue(output.contains("trireme: building"), output);
+    }
+
+    @Test
+    void anOlderMavenIsReplacedByTheDownloadedOne() throws Exception {
+        fakeMaven(0);
+        Path tools = Files.createDirectories(clone.resolve("target/tools/apache-maven-3.10.3/bin"));
+        Files.move(clone.resolve("bin/mvn"), tools.resolve("mvn"));
+        program("mvn", "echo 'Apache Maven 3.9.11'");
+
+        var ended = run("build");
+
+        assertEquals(0, ended.code(), ended::output);
+        assertTrue(Files.exists(builtBefore().resolveSibling("new.jar")));
     }
 
     private void program(String name, String script) throws IOException {

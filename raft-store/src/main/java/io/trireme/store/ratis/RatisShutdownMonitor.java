@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Notices that Ratis has stopped this member by itself. Ratis 3.3.0 does so when its log cannot be
+ * Notices that Ratis has stopped this member by itself. Ratis 3.3 does so when its log cannot be
  * flushed, and tells nobody: the process would live on and be of no use, and nobody would start it
  * again.
  */

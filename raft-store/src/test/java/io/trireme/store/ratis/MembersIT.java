@@ -181,7 +181,7 @@ class MembersIT {
     }
 
     /**
-     * A leader of Ratis 3.3.0 keeps for how far a follower's log once reached, so a member that
+     * A leader of Ratis 3.3 keeps for how far a follower's log once reached, so a member that
      * lost its data cannot just begin anew. Removed and added it does.
      */
     @Test

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /**
- * The syncs that Ratis 3.3.0 omits in its log, and the upkeep of the {@link FlushMark}. Ratis syncs
+ * The syncs that Ratis 3.3 omits in its log, and the upkeep of the {@link FlushMark}. Ratis syncs
  * no directory and no truncation, so a power cut could undo a vote or lose a whole segment.
  *
  * <p>Each task of the log worker is durable before the next begins. {@link RaftFiles#recover}

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The durable installation of a received snapshot. Ratis 3.3.0 would move the old checkpoints away,
+ * The durable installation of a received snapshot. Ratis 3.3 would move the old checkpoints away,
  * rename the new one, purge the log and acknowledge, all without a sync. After a crash the member
  * could have neither the log nor a snapshot.
  */

@@ -10,7 +10,7 @@ import org.apache.ratis.util.AwaitToRun;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Private parts of Ratis 3.3.0's log, used by reflection. Its public purge never reaches the open
+ * Private parts of Ratis 3.3's log, used by reflection. Its public purge never reaches the open
  * segment or the most recent entries, and its close can deadlock.
  */
 public final class LogInternals {

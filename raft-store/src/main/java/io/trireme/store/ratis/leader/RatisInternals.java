@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * What Ratis 3.3.0 can do and does not offer, called by reflection. Callers hold the division's
+ * What Ratis 3.3 can do and does not offer, called by reflection. Callers hold the division's
  * monitor, under which Ratis does the same.
  */
 public final class RatisInternals {

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * The close of a Ratis server. Ratis 3.3.0 waits until its apply thread has reached the commit
+ * The close of a Ratis server. Ratis 3.3 waits until its apply thread has reached the commit
  * index. If that thread fails meanwhile, it spins and the close never returns.
  */
 public final class ServerShutdown {

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 
 /**
  * Lets a leader take a change of members only if they are still those that it was planned on, to
- * the last field. Ratis 3.3.0 compares their ids, so that one who planned before another's change
+ * the last field. Ratis 3.3 compares their ids, so that one who planned before another's change
  * of an address would write the old one back.
  *
  * <p>A change is compared and handed on before the next is looked at: Ratis takes it later, on a

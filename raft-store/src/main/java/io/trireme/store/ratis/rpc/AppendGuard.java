@@ -24,7 +24,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * Lets a follower acknowledge entries only when its log holds and has flushed them, which is what
  * Raft's safety rests on.
  *
- * <p>Ratis 3.3.0 answers too early when a leader sends entries again: those that are in the
+ * <p>Ratis 3.3 answers too early when a leader sends entries again: those that are in the
  * follower's log already are acknowledged though their first write may still wait for its turn. A
  * leader that counts them would lose acknowledged writes with that follower's process. The flush
  * index alone does not tell: it counts entries that were replaced until they are cut off on disk.

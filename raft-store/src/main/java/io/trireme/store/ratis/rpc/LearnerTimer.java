@@ -14,7 +14,7 @@ import java.util.Optional;
  * The thread in which Ratis waits for a learner's election timeout. It has no use, since a learner
  * never stands, and one that becomes a voter gets a new one.
  *
- * <p>When an entry makes a learner a voter, Ratis 3.3.0 waits for the end of that thread and holds
+ * <p>When an entry makes a learner a voter, Ratis 3.3 waits for the end of that thread and holds
  * the member's monitor meanwhile, which the thread takes each time that it wakes. If it wakes just
  * then, the member hangs for ever. So it is ended before.
  */

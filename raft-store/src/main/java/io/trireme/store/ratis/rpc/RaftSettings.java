@@ -119,7 +119,7 @@ public final class RaftSettings {
         // One flush for all entries of a message, or a follower that lags could not catch up with a
         // leader whose disk is as fast as its own.
         RaftServerConfigKeys.Log.setForceSyncNum(properties, EntryBatch.ENTRIES_MAX);
-        // Ratis 3.3.0 would chain appends, and take entries that come while others with the same
+        // Ratis 3.3 would chain appends, and take entries that come while others with the same
         // first index are pending for those, whatever their number and term: a follower would
         // acknowledge what it does not have, and the leader never send it again.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);

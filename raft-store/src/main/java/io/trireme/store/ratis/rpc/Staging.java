@@ -10,7 +10,7 @@ import org.apache.ratis.server.leader.LeaderState;
 /**
  * Ends the time in which a leader takes a follower for a newcomer that still copies.
  *
- * <p>Ratis 3.3.0 ends it only for who joins as a voter. A learner stays a newcomer for the rest of
+ * <p>Ratis 3.3 ends it only for who joins as a voter. A learner stays a newcomer for the rest of
  * the term, also when it is promoted. Its acknowledgements then commit nothing while the next
  * member copies, it is sent nothing more if that one fails, and a later term of its is ignored.
  */
