@@ -4,9 +4,10 @@ import io.trireme.api.GroupResource;
 
 import tools.jackson.databind.node.ObjectNode;
 
-import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Reads stored objects from this server's watch caches, which is not linearizable. The returned
@@ -14,36 +15,30 @@ import java.util.function.Consumer;
  */
 public interface ObjectReader {
     /**
+     * Parses each object when the stream reaches it. A tree takes many times the heap that the
+     * server reserves for its object, so keep only what you need of a resource that can be large.
+     *
      * @param namespace empty means every namespace, and is right for cluster-scoped resources
      * @return in key order
      */
-    List<ObjectNode> list(GroupResource resource, String namespace);
+    Stream<ObjectNode> stream(GroupResource resource, String namespace);
 
-    /**
-     * The objects of a namespace that have a label with this value, in key order. Other objects are
-     * not read.
-     */
-    default List<ObjectNode> labelled(
-            GroupResource resource, String namespace, String label, String value) {
-        return list(resource, namespace).stream()
+    /** The objects of {@link #stream} whose label has one of these values. Others are not read. */
+    default Stream<ObjectNode> labelled(
+            GroupResource resource, String namespace, String label, Set<String> values) {
+        return stream(resource, namespace)
                 .filter(
                         object ->
-                                object.path("metadata")
-                                        .path("labels")
+                                object.at("/metadata/labels")
                                         .path(label)
-                                        .asString("")
-                                        .equals(value))
-                .toList();
+                                        .stringValueOpt()
+                                        .filter(values::contains)
+                                        .isPresent());
     }
 
-    /** The size of {@link #list}, without reading any object. */
+    /** The length of {@link #stream}, without reading any object. */
     default int count(GroupResource resource, String namespace) {
-        return list(resource, namespace).size();
-    }
-
-    /** The first objects of {@link #list}; others are not read. */
-    default List<ObjectNode> first(int countMax, GroupResource resource, String namespace) {
-        return list(resource, namespace).stream().limit(countMax).toList();
+        return (int) stream(resource, namespace).count();
     }
 
     /**

@@ -25,9 +25,7 @@ final class DerivedTest {
     }
 
     private List<String> names() {
-        return objects.list(ROLES, "").stream()
-                .map(role -> role.at("/metadata/name").asString())
-                .toList();
+        return objects.stream(ROLES, "").map(role -> role.at("/metadata/name").asString()).toList();
     }
 
     @Test

@@ -65,10 +65,7 @@ public final class RemoteApis implements AutoCloseable {
 
     private Present read() {
         var all =
-                objects.list(RESOURCE, "").stream()
-                        .map(RemoteApi::of)
-                        .flatMap(Optional::stream)
-                        .toList();
+                objects.stream(RESOURCE, "").map(RemoteApi::of).flatMap(Optional::stream).toList();
         var byVersion = new TreeMap<String, RemoteApi>();
         all.forEach(api -> byVersion.put(api.version().toString(), api));
         return new Present(all, byVersion);

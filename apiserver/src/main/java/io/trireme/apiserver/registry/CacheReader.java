@@ -2,16 +2,17 @@ package io.trireme.apiserver.registry;
 
 import io.trireme.api.GroupResource;
 import io.trireme.apiserver.ObjectReader;
+import io.trireme.apiserver.registry.cache.CachedObject;
 import io.trireme.apiserver.registry.cache.WatchCache;
 import io.trireme.apiserver.registry.object.StoredObject;
 
 import tools.jackson.databind.node.ObjectNode;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Reads trees out of the caches. */
 record CacheReader(Map<GroupResource, WatchCache> caches, ParsedObjects parsed)
@@ -21,11 +22,8 @@ record CacheReader(Map<GroupResource, WatchCache> caches, ParsedObjects parsed)
             Set.of(new GroupResource("", "namespaces"), new GroupResource("", "serviceaccounts"));
 
     @Override
-    public List<ObjectNode> list(GroupResource resource, String namespace) {
-        return cache(resource).snapshot().namespace(namespace).stream()
-                .map(StoredObject::findTree)
-                .flatMap(Optional::stream)
-                .toList();
+    public Stream<ObjectNode> stream(GroupResource resource, String namespace) {
+        return trees(cache(resource).snapshot().namespace(namespace).stream());
     }
 
     @Override
@@ -34,22 +32,18 @@ record CacheReader(Map<GroupResource, WatchCache> caches, ParsedObjects parsed)
     }
 
     @Override
-    public List<ObjectNode> first(int countMax, GroupResource resource, String namespace) {
-        return cache(resource).snapshot().namespace(namespace).stream()
-                .limit(countMax)
-                .map(StoredObject::findTree)
-                .flatMap(Optional::stream)
-                .toList();
+    public Stream<ObjectNode> labelled(
+            GroupResource resource, String namespace, String label, Set<String> values) {
+        return trees(
+                cache(resource).snapshot().namespace(namespace).stream()
+                        .filter(
+                                object ->
+                                        object.labels().containsKey(label)
+                                                && values.contains(object.labels().get(label))));
     }
 
-    @Override
-    public List<ObjectNode> labelled(
-            GroupResource resource, String namespace, String label, String value) {
-        return cache(resource).snapshot().namespace(namespace).stream()
-                .filter(object -> value.equals(object.labels().get(label)))
-                .map(StoredObject::findTree)
-                .flatMap(Optional::stream)
-                .toList();
+    private static Stream<ObjectNode> trees(Stream<CachedObject> objects) {
+        return objects.map(StoredObject::findTree).flatMap(Optional::stream);
     }
 
     @Override

@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -135,7 +136,11 @@ final class RemoteApiChecks implements Chore {
         }
         var slices =
                 objects.labelled(
-                        SLICES, api.namespace(), "kubernetes.io/service-name", api.service());
+                                SLICES,
+                                api.namespace(),
+                                "kubernetes.io/service-name",
+                                Set.of(api.service()))
+                        .toList();
         if (Fields.text(found.get(), "spec", "type").equals("ClusterIP")) {
             var missing = missing(api, service, found.get(), slices);
             if (missing.isPresent()) {

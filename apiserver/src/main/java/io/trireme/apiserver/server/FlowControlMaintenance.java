@@ -65,12 +65,13 @@ final class FlowControlMaintenance implements AutoCloseable {
                         leader.getAsBoolean()
                                 && synced.getAsBoolean()
                                 && conditions.write(
-                                        objects.list(FlowConfig.SCHEMAS, ""), stored()));
+                                        objects.stream(FlowConfig.SCHEMAS, "").toList(), stored()));
     }
 
     private FlowConfig stored() {
         return new FlowConfig(
-                objects.list(FlowConfig.SCHEMAS, ""), objects.list(FlowConfig.LEVELS, ""));
+                objects.stream(FlowConfig.SCHEMAS, "").toList(),
+                objects.stream(FlowConfig.LEVELS, "").toList());
     }
 
     private void afterEachChange(String name, Task task) {

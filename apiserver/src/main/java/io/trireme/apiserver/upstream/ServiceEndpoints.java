@@ -13,6 +13,7 @@ import tools.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
@@ -102,7 +103,7 @@ public final class ServiceEndpoints {
     }
 
     private Endpoint behind(ObjectNode service, String namespace, String name, String portName) {
-        var slices = objects.labelled(SLICES, namespace, SERVICE_LABEL, name);
+        var slices = objects.labelled(SLICES, namespace, SERVICE_LABEL, Set.of(name)).toList();
         var families = Fields.strings(service, "spec", "ipFamilies");
         var reachable =
                 slices.stream()

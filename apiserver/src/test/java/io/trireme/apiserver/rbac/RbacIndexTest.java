@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 final class RbacIndexTest implements ObjectReader {
     private final Map<String, Map<String, ObjectNode>> stored = new HashMap<>();
@@ -156,9 +157,9 @@ final class RbacIndexTest implements ObjectReader {
     }
 
     @Override
-    public List<ObjectNode> list(GroupResource resource, String namespace) {
+    public Stream<ObjectNode> stream(GroupResource resource, String namespace) {
         reads += objects(resource.resource()).size();
-        return all(resource.resource());
+        return all(resource.resource()).stream();
     }
 
     @Override

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 final class UndeletePlannerTest {
     private static final String SHOP = "core/namespaces/shop";
@@ -46,7 +47,7 @@ final class UndeletePlannerTest {
         var reader =
                 new ObjectReader() {
                     @Override
-                    public List<ObjectNode> list(GroupResource resource, String namespace) {
+                    public Stream<ObjectNode> stream(GroupResource resource, String namespace) {
                         throw new UnsupportedOperationException();
                     }
 

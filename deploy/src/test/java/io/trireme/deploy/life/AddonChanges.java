@@ -147,7 +147,7 @@ final class AddonChanges implements Feature {
         for (ServerProcess server : world.servers()) {
             objects.put(
                     server.name(),
-                    server.objects().list(SECRETS, NAME).stream()
+                    server.objects().stream(SECRETS, NAME)
                             .map(
                                     one ->
                                             one.at("/metadata/name").asString()

@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * A model of the API for ConfigMaps and Secrets. It checks fences and resource versions, and
@@ -62,7 +63,7 @@ record KubernetesApi(Store store) implements ApiHandler, ObjectReader {
                     .put("resourceVersion", "" + store.currentRevision().value());
             result.putArray("items")
                     .addAll(
-                            list(info.groupResource(), info.namespace()).stream()
+                            stream(info.groupResource(), info.namespace())
                                     .filter(
                                             one ->
                                                     selector.isEmpty()
@@ -165,10 +166,11 @@ record KubernetesApi(Store store) implements ApiHandler, ObjectReader {
     }
 
     @Override
-    public List<ObjectNode> list(GroupResource resource, String namespace) {
+    public Stream<ObjectNode> stream(GroupResource resource, String namespace) {
         return read(
                 KeyRange.prefix(Bytes.utf8(StorageKeys.prefix(resource, namespace))),
-                Consistency.SERIALIZABLE);
+                Consistency.SERIALIZABLE)
+                .stream();
     }
 
     @Override

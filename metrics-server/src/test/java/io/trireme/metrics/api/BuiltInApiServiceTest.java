@@ -22,14 +22,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 final class BuiltInApiServiceTest {
     /** A cache with at most one APIService, and an API server that notes the calls. */
     private record Cluster(Optional<ObjectNode> stored, List<String> calls)
             implements ObjectReader, ApiTransport {
         @Override
-        public List<ObjectNode> list(GroupResource resource, String namespace) {
-            return stored.stream().toList();
+        public Stream<ObjectNode> stream(GroupResource resource, String namespace) {
+            return stored.stream();
         }
 
         @Override

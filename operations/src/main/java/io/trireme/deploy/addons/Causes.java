@@ -7,6 +7,7 @@ import tools.jackson.databind.JsonNode;
 
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The search for why an object is not healthy, in its pods and Events. */
@@ -42,13 +43,11 @@ record Causes(ObjectReader reader) {
         return Health.findCondition(live, "ReplicaFailure", "True")
                 .or(
                         () ->
-                                reader
-                                        .labelled(
+                                reader.labelled(
                                                 new GroupResource("", "pods"),
                                                 object.namespace(),
                                                 first.getKey(),
-                                                first.getValue().asString(""))
-                                        .stream()
+                                                Set.of(first.getValue().asString("")))
                                         .filter(
                                                 pod ->
                                                         pod.at("/metadata/labels")
@@ -81,7 +80,7 @@ record Causes(ObjectReader reader) {
     }
 
     private Optional<String> findWarning(ObjectRef object, JsonNode live) {
-        return reader.list(new GroupResource("", "events"), object.namespace()).stream()
+        return reader.stream(new GroupResource("", "events"), object.namespace())
                 .filter(event -> event.at("/involvedObject/uid").equals(live.at("/metadata/uid")))
                 .filter(event -> event.path("type").asString("").equals("Warning"))
                 .max(Comparator.comparing(event -> event.path("lastTimestamp").asString("")))

@@ -142,19 +142,30 @@ public final class IngressAddon {
                                                                                     .canonical())
                                                     .toList())));
         }
-        for (JsonNode service : reader.list(new GroupResource("", "services"), "")) {
-            if (!isOwn(service)
-                    && service.at("/status/loadBalancer/ingress")
-                            .valueStream()
-                            .map(one -> IpAddress.find(one.path("ip").asString("")))
-                            .anyMatch(IpAddress.find(address.get())::equals)) {
-                throw new RejectedException(
-                        "%s is in use by the Service %s/%s"
-                                .formatted(
-                                        address.get(),
-                                        service.at("/metadata/namespace").asString(""),
-                                        service.at("/metadata/name").asString("")));
-            }
+        Optional<ObjectNode> holder =
+                reader.stream(new GroupResource("", "services"), "")
+                        .filter(
+                                service ->
+                                        !isOwn(service)
+                                                && service.at("/status/loadBalancer/ingress")
+                                                        .valueStream()
+                                                        .map(
+                                                                one ->
+                                                                        IpAddress.find(
+                                                                                one.path("ip")
+                                                                                        .asString(
+                                                                                                "")))
+                                                        .anyMatch(
+                                                                IpAddress.find(address.get())
+                                                                        ::equals))
+                        .findFirst();
+        if (holder.isPresent()) {
+            throw new RejectedException(
+                    "%s is in use by the Service %s/%s"
+                            .formatted(
+                                    address.get(),
+                                    holder.get().at("/metadata/namespace").asString(""),
+                                    holder.get().at("/metadata/name").asString("")));
         }
     }
 
@@ -207,7 +218,7 @@ public final class IngressAddon {
     }
 
     private Optional<String> findOtherDefaultClass() {
-        return reader.list(new GroupResource("networking.k8s.io", "ingressclasses"), "").stream()
+        return reader.stream(new GroupResource("networking.k8s.io", "ingressclasses"), "")
                 .filter(
                         one ->
                                 one.at("/metadata/annotations")

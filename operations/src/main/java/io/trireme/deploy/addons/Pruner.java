@@ -53,6 +53,6 @@ record Pruner(String addon, Spec spec, DynamicClient client, ObjectReader reader
 
     private List<JsonNode> claims(String namespace) {
         return Ownership.withOwningSets(
-                reader.list(CLAIMS, namespace), reader.list(SETS, namespace));
+                reader.stream(CLAIMS, namespace).toList(), reader.stream(SETS, namespace).toList());
     }
 }

@@ -68,7 +68,7 @@ final class NodeAnnotation {
     record ApiNodes(String key, ObjectReader objects, Supplier<ApiClient> admin) implements Nodes {
         @Override
         public Map<String, String> annotated() {
-            return objects.list(ObservedCluster.NODES, "").stream()
+            return objects.stream(ObservedCluster.NODES, "")
                     .filter(node -> node.at("/metadata/annotations").has(key))
                     .collect(
                             Collectors.toMap(

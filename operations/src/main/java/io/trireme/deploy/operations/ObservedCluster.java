@@ -27,7 +27,7 @@ public record ObservedCluster(Members members, ObjectReader objects, StopCheck s
     public List<Machine> machines() {
         return Stream.concat(
                         members.all().stream().map(Member::id),
-                        objects.list(NODES, "").stream()
+                        objects.stream(NODES, "")
                                 .map(node -> node.at("/metadata/name").asString("")))
                 .distinct()
                 .flatMap(name -> findMachine(name).stream())

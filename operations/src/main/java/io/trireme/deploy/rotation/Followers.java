@@ -32,7 +32,7 @@ record Followers(ObjectReader objects) {
     record NodeState(String name, boolean ready, boolean agent, String trust) {}
 
     private List<NodeState> nodes() {
-        return objects.list(NODES, "").stream()
+        return objects.stream(NODES, "")
                 .map(
                         node ->
                                 new NodeState(
@@ -73,7 +73,7 @@ record Followers(ObjectReader objects) {
     }
 
     List<String> podsStartedBefore(Instant time) {
-        return objects.list(PODS, "").stream()
+        return objects.stream(PODS, "")
                 .filter(pod -> runsSince(pod, time))
                 .map(
                         pod ->

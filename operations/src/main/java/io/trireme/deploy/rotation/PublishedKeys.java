@@ -41,12 +41,12 @@ record PublishedKeys(ApiClient admin, ObjectReader objects) {
 
     /** The controllers would write the same, but only when an object changes. */
     void publish(String ca, String frontProxyCa) throws InterruptedException {
-        for (JsonNode namespace : objects.list(NAMESPACES, "")) {
-            change(
-                    namespace.at("/metadata/name").asString(""),
-                    "kube-root-ca.crt",
-                    "ca.crt",
-                    _ -> ca);
+        List<String> namespaces =
+                objects.stream(NAMESPACES, "")
+                        .map(one -> one.at("/metadata/name").asString(""))
+                        .toList();
+        for (String namespace : namespaces) {
+            change(namespace, "kube-root-ca.crt", "ca.crt", _ -> ca);
         }
         change("kube-system", FACTS, "client-ca-file", _ -> ca);
         change("kube-system", FACTS, "requestheader-client-ca-file", _ -> frontProxyCa);

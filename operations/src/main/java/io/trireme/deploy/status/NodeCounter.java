@@ -27,7 +27,7 @@ final class NodeCounter implements AutoCloseable {
         long now = System.nanoTime();
         if (changed && now - countedNanos >= PAUSE_PER_NODE.toNanos() * counts.total()) {
             changed = false;
-            counts = NodeCounts.of(objects.list(NODES, ""));
+            counts = NodeCounts.of(objects.stream(NODES, ""));
             countedNanos = now;
         }
         return counts;

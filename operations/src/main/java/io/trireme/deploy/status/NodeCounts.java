@@ -13,6 +13,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The number of Nodes, and those that cannot run new pods.
@@ -34,18 +36,35 @@ record NodeCounts(int total, int ready, int real, int realReady, List<Problem> p
         this(total, ready, real, realReady, List.of());
     }
 
-    static NodeCounts of(List<? extends JsonNode> nodes) {
-        var ready = nodes.stream().filter(node -> findTrue(node, "Ready").isPresent()).toList();
-        var impaired = ready.stream().filter(node -> !faults(node).isEmpty()).toList();
-        var problems = new ArrayList<Problem>();
-        nodes.stream()
-                .filter(node -> findTrue(node, "Ready").isEmpty())
-                .limit(NAMED_MAX)
-                .forEach(node -> problems.add(notReady(node)));
+    /** The part of a Node that is counted or named. Its tree is not kept. */
+    private record Summary(
+            boolean real,
+            Optional<Problem> notReady,
+            List<Problem> faults,
+            Optional<Problem> duplicate,
+            Optional<Problem> maintenance,
+            Optional<Problem> fenced) {
+        static Summary of(JsonNode node) {
+            boolean ready = findTrue(node, "Ready").isPresent();
+            return new Summary(
+                    !node.at("/metadata/labels").has("trireme.io/hollow"),
+                    ready ? Optional.empty() : Optional.of(NodeCounts.notReady(node)),
+                    ready ? NodeCounts.faults(node) : List.of(),
+                    ready ? findDuplicate(node) : Optional.empty(),
+                    findMaintenance(node),
+                    isFenced(node) ? Optional.of(NodeCounts.fenced(node)) : Optional.empty());
+        }
+    }
+
+    static NodeCounts of(Stream<? extends JsonNode> trees) {
+        List<Summary> nodes = trees.map(Summary::of).toList();
+        var ready = nodes.stream().filter(node -> node.notReady().isEmpty()).toList();
+        var impaired = ready.stream().filter(node -> !node.faults().isEmpty()).toList();
+        var problems = new ArrayList<>(named(nodes, Summary::notReady));
         if (nodes.size() - ready.size() > NAMED_MAX) {
             problems.add(notReadyCount(nodes.size(), ready.size()));
         }
-        impaired.stream().limit(NAMED_MAX).forEach(node -> problems.addAll(faults(node)));
+        impaired.stream().limit(NAMED_MAX).forEach(node -> problems.addAll(node.faults()));
         if (impaired.size() > NAMED_MAX) {
             problems.add(
                     Problem.error(
@@ -54,24 +73,20 @@ record NodeCounts(int total, int ready, int real, int realReady, List<Problem> p
                                     .formatted(impaired.size() - NAMED_MAX),
                             "trireme check"));
         }
-        ready.stream()
-                .flatMap(node -> findDuplicate(node).stream())
-                .limit(NAMED_MAX)
-                .forEach(problems::add);
-        nodes.stream()
-                .flatMap(node -> findMaintenance(node).stream())
-                .limit(NAMED_MAX)
-                .forEach(problems::add);
-        nodes.stream()
-                .filter(NodeCounts::isFenced)
-                .limit(NAMED_MAX)
-                .forEach(node -> problems.add(fenced(node)));
+        problems.addAll(named(nodes, Summary::duplicate));
+        problems.addAll(named(nodes, Summary::maintenance));
+        problems.addAll(named(nodes, Summary::fenced));
         return new NodeCounts(
                 nodes.size(),
                 ready.size(),
                 countReal(nodes),
                 countReal(ready) - countReal(impaired),
                 problems);
+    }
+
+    private static List<Problem> named(
+            List<Summary> nodes, Function<Summary, Optional<Problem>> problem) {
+        return nodes.stream().map(problem).flatMap(Optional::stream).limit(NAMED_MAX).toList();
     }
 
     static Problem notReadyCount(int total, int ready) {
@@ -165,11 +180,8 @@ record NodeCounts(int total, int ready, int real, int realReady, List<Problem> p
                 .on(name(node));
     }
 
-    private static int countReal(List<? extends JsonNode> nodes) {
-        return (int)
-                nodes.stream()
-                        .filter(node -> !node.at("/metadata/labels").has("trireme.io/hollow"))
-                        .count();
+    private static int countReal(List<Summary> nodes) {
+        return (int) nodes.stream().filter(Summary::real).count();
     }
 
     private static List<Problem> faults(JsonNode node) {

@@ -253,7 +253,7 @@ final class ClusterDocumentsTest {
                 """
                                 .getBytes(UTF_8));
 
-        var counts = NodeCounts.of(nodes.valueStream().toList());
+        var counts = NodeCounts.of(nodes.valueStream());
         assertEquals(new NodeCounts(4, 2, 3, 1, counts.problems()), counts);
         assertEquals(
                 List.of("node-not-ready", "node-not-ready"),

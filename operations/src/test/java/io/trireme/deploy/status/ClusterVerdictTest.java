@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The verdict in a server's document. The command must show the same one, with its exit code. */
 final class ClusterVerdictTest {
@@ -139,7 +140,7 @@ final class ClusterVerdictTest {
     void nodeThatIsNotReadyIsNotHealthy() {
         served.nodes =
                 NodeCounts.of(
-                        List.of(JsonMapper.shared().readTree("{\"metadata\":{\"name\":\"n\"}}")));
+                        Stream.of(JsonMapper.shared().readTree("{\"metadata\":{\"name\":\"n\"}}")));
 
         assertVerdict("degraded", "node-not-ready");
     }

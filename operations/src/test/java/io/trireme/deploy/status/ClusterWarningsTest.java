@@ -118,7 +118,7 @@ final class ClusterWarningsTest {
                 """
                                 .getBytes(UTF_8));
 
-        var counts = NodeCounts.of(nodes.valueStream().toList());
+        var counts = NodeCounts.of(nodes.valueStream());
 
         assertEquals(
                 List.of(

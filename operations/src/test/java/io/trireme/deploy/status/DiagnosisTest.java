@@ -16,6 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What the command adds to a server's verdict. */
 final class DiagnosisTest {
@@ -89,7 +90,7 @@ final class DiagnosisTest {
     void installationEndsWithTheNextLevelAndNoAdviceToRestartOtherAgents() {
         served.nodes =
                 NodeCounts.of(
-                        List.of(JsonMapper.shared().readTree("{\"metadata\":{\"name\":\"n\"}}")));
+                        Stream.of(JsonMapper.shared().readTree("{\"metadata\":{\"name\":\"n\"}}")));
         var diagnosis = Diagnosis.of(served.status());
 
         assertTrue(diagnosis.problemText().endsWith("restart trireme-agent    # on n\n"));

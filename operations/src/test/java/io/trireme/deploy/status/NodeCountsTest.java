@@ -14,6 +14,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 
 final class NodeCountsTest {
     private static List<String> warnings(String statusTime) {
@@ -22,7 +23,7 @@ final class NodeCountsTest {
                 {"metadata":{"name":"n","annotations":{"trireme.io/duplicate":"2027-01-01T10:00:00.123456Z 192.0.2.9"}},
                 "status":{"conditions":[{"type":"Ready","status":"True","lastHeartbeatTime":"2027-01-01T%s:00Z"}]}}"""
                         .formatted(statusTime);
-        return NodeCounts.of(List.of(JsonMapper.shared().readTree(node))).problems().stream()
+        return NodeCounts.of(Stream.of(JsonMapper.shared().readTree(node))).problems().stream()
                 .map(Problem::message)
                 .toList();
     }
@@ -39,7 +40,7 @@ final class NodeCountsTest {
     @Test
     void manyNodesThatAreNotReadyAreCounted() {
         var problems =
-                NodeCounts.of(Collections.nCopies(40, JsonMapper.shared().readTree("{}")))
+                NodeCounts.of(Collections.nCopies(40, JsonMapper.shared().readTree("{}")).stream())
                         .problems();
 
         assertEquals(6, problems.size());
@@ -61,7 +62,7 @@ final class NodeCountsTest {
 
         assertEquals(
                 List.of("kubectl annotate node manual trireme.io/maintenance-"),
-                NodeCounts.of(nodes).problems().stream().map(Problem::command).toList());
+                NodeCounts.of(nodes.stream()).problems().stream().map(Problem::command).toList());
     }
 
     @Test
@@ -72,9 +73,9 @@ final class NodeCountsTest {
                         .addObject()
                         .put("key", FencedPods.OUT_OF_SERVICE)
                         .put("value", "nodeshutdown");
-        assertEquals(List.of(), NodeCounts.of(List.of(node)).problems());
+        assertEquals(List.of(), NodeCounts.of(Stream.of(node)).problems());
 
         taint.put("value", FencedPods.OUT_OF_SERVICE_VALUE);
-        assertEquals("node-fenced", NodeCounts.of(List.of(node)).problems().getFirst().id());
+        assertEquals("node-fenced", NodeCounts.of(Stream.of(node)).problems().getFirst().id());
     }
 }

@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -56,20 +55,22 @@ final class ImageSourcesPlan {
     static Outcome plan(
             JsonNode pod,
             ImageReference image,
-            List<? extends JsonNode> neighbours,
-            Supplier<? extends List<? extends JsonNode>> nodes) {
+            Stream<? extends JsonNode> neighbours,
+            Stream<? extends JsonNode> nodes) {
         if (!mayFetch(pod, image)) {
             return new Denied(
                     "the pod has no container with this image and the policy IfNotPresent");
         }
         var reports = new TreeMap<String, SortedSet<String>>();
-        for (JsonNode other : neighbours) {
-            if (isSibling(other, pod)) {
-                for (String digest : reportedDigests(other, image)) {
-                    reports.computeIfAbsent(digest, _ -> new TreeSet<>()).add(nodeOf(other));
-                }
-            }
-        }
+        neighbours
+                .filter(other -> isSibling(other, pod))
+                .forEach(
+                        other -> {
+                            for (String digest : reportedDigests(other, image)) {
+                                reports.computeIfAbsent(digest, _ -> new TreeSet<>())
+                                        .add(nodeOf(other));
+                            }
+                        });
         if (reports.isEmpty()) {
             return new Denied(
                     "no other node has run it for a pod of this namespace with the same pull secrets");
@@ -77,7 +78,7 @@ final class ImageSourcesPlan {
         SortedSet<String> digests =
                 image.findDigest().isPresent()
                         ? reports.navigableKeySet()
-                        : digestsOnServers(image, reports, nodes.get());
+                        : digestsOnServers(image, reports, nodes);
         if (digests.size() != 1) {
             return new Denied(
                     (digests.isEmpty()
@@ -96,17 +97,17 @@ final class ImageSourcesPlan {
     private static SortedSet<String> digestsOnServers(
             ImageReference image,
             Map<String, SortedSet<String>> reports,
-            List<? extends JsonNode> nodes) {
+            Stream<? extends JsonNode> nodes) {
         var digests = new TreeSet<String>();
-        for (JsonNode node : nodes) {
-            if (node.at("/metadata/labels").has(SERVER_LABEL)) {
-                String name = text(node.at("/metadata/name"));
-                digests.addAll(listedDigests(node, image));
-                reports.keySet().stream()
-                        .filter(digest -> reports.get(digest).contains(name))
-                        .forEach(digests::add);
-            }
-        }
+        nodes.filter(node -> node.at("/metadata/labels").has(SERVER_LABEL))
+                .forEach(
+                        node -> {
+                            String name = text(node.at("/metadata/name"));
+                            digests.addAll(listedDigests(node, image));
+                            reports.keySet().stream()
+                                    .filter(digest -> reports.get(digest).contains(name))
+                                    .forEach(digests::add);
+                        });
         return digests;
     }
 

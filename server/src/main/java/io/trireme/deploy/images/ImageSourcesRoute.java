@@ -92,8 +92,8 @@ public final class ImageSourcesRoute {
                 ImageSourcesPlan.plan(
                         pod,
                         image.get(),
-                        objects.list(PODS, query.namespace()),
-                        () -> objects.list(NODES, ""));
+                        objects.stream(PODS, query.namespace()),
+                        objects.stream(NODES, ""));
         return switch (outcome) {
             case ImageSourcesPlan.Allowed allowed when caller.equals(node) ->
                     new ImageSources(node, allowed.digest(), readyPeers(allowed, node));

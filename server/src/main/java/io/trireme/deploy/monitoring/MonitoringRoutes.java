@@ -109,10 +109,14 @@ public record MonitoringRoutes(
      */
     private ArrayNode nodes(String api) {
         var targets = JsonNodeFactory.instance.arrayNode();
-        for (ObjectNode node : objects.list(NODES, "")) {
-            String name = node.at("/metadata/name").asString("");
+        List<String> names =
+                objects.stream(NODES, "")
+                        .filter(MonitoringRoutes::hasKubelet)
+                        .map(node -> node.at("/metadata/name").asString(""))
+                        .toList();
+        for (String name : names) {
             String metrics = "/trireme/v1/monitoring/nodes/%s/metrics".formatted(name);
-            for (String suffix : hasKubelet(node) ? SCRAPED : List.<String>of()) {
+            for (String suffix : SCRAPED) {
                 add(targets, api)
                         .put("__metrics_path__", metrics + suffix)
                         .put("instance", name)

@@ -19,24 +19,40 @@ import io.trireme.controllers.volume.FencedVolumes;
 import io.trireme.controllers.workload.PodClaims;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The rules of fenced failover, applied to this server's watch caches. */
-record CachedFailover(ObjectReader objects) {
+/**
+ * The rules of fenced failover, applied to this server's watch caches. An instance reads the Nodes
+ * at most once, so it serves one explanation or one round of a survey.
+ *
+ * @param nodes with only their names and labels
+ */
+record CachedFailover(ObjectReader objects, Supplier<List<Node>> nodes) {
     private static final String NODE_LEASES = "kube-node-lease";
     private static final GroupResource LEASES = new GroupResource("coordination.k8s.io", "leases");
     private static final GroupResource CLAIMS = new GroupResource("", "persistentvolumeclaims");
     private static final GroupResource DRIVERS = new GroupResource("storage.k8s.io", "csidrivers");
 
+    CachedFailover(ObjectReader objects) {
+        this(
+                objects,
+                Suppliers.memoize(
+                        () ->
+                                objects.stream(NodeLossExplainer.NODES, "")
+                                        .map(CachedFailover::outline)
+                                        .toList()));
+    }
+
     /** The names of the nodes that fence a pod. */
     List<String> fencingNodes() {
-        return objects.list(LEASES, NODE_LEASES).stream()
+        return objects.stream(LEASES, NODE_LEASES)
                 .filter(lease -> !declaration(lease).pods().isEmpty())
                 .map(lease -> lease.at("/metadata/name").asString(""))
                 .sorted()
@@ -50,11 +66,7 @@ record CachedFailover(ObjectReader objects) {
                         .map(CachedFailover::declaration)
                         .orElse(FenceDeclaration.NONE);
         var cluster =
-                new FailoverObstacles.Cluster(
-                        this::volumesOf,
-                        this::findDriver,
-                        Suppliers.memoize(this::nodes),
-                        _ -> pods);
+                new FailoverObstacles.Cluster(this::volumesOf, this::findDriver, nodes, _ -> pods);
         var obstacles = new HashMap<String, String>();
         for (Pod pod : pods) {
             if (FencedPods.isRequested(pod)) {
@@ -75,15 +87,14 @@ record CachedFailover(ObjectReader objects) {
                                         name -> findDriver(name).map(FencedVolumes::describe)));
     }
 
-    /** The Nodes, with only their metadata. */
-    List<Node> nodes() {
-        var nodes = new ArrayList<Node>();
-        for (JsonNode tree : objects.list(NodeLossExplainer.NODES, "")) {
-            var node = new Node();
-            node.setMetadata(ObjectCodec.fromTree(tree.path("metadata"), ObjectMeta.class));
-            nodes.add(node);
+    private static Node outline(ObjectNode tree) {
+        ObjectNode metadata = tree.objectNode();
+        for (String field : List.of("name", "labels")) {
+            tree.path("metadata").optional(field).ifPresent(value -> metadata.set(field, value));
         }
-        return nodes;
+        var node = new Node();
+        node.setMetadata(ObjectCodec.fromTree(metadata, ObjectMeta.class));
+        return node;
     }
 
     private static FenceDeclaration declaration(JsonNode lease) {

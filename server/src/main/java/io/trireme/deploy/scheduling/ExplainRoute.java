@@ -114,11 +114,12 @@ public final class ExplainRoute implements ApiHandler {
     private Explanation explainPod(int limit, User user, String namespace, String name)
             throws InterruptedException {
         require(user, PODS, namespace, name);
-        Pod pod = find(PODS, namespace, name, Pod.class);
         return inTurn(
-                () ->
-                        new Explainer(pod, evaluator.evaluate(pod), this::namespaceLabels)
-                                .explain(limit));
+                () -> {
+                    Pod pod = find(PODS, namespace, name, Pod.class);
+                    return new Explainer(pod, evaluator.evaluate(pod), this::namespaceLabels)
+                            .explain(limit);
+                });
     }
 
     private NodeLoss explainNode(User user, String name) throws InterruptedException {
@@ -126,8 +127,7 @@ public final class ExplainRoute implements ApiHandler {
         for (GroupResource resource : NodeLossExplainer.REVEALED) {
             require(user, resource, "", "");
         }
-        Node node = find(NodeLossExplainer.NODES, "", name, Node.class);
-        return inTurn(() -> losses.explain(node));
+        return inTurn(() -> losses.explain(find(NodeLossExplainer.NODES, "", name, Node.class)));
     }
 
     private static int limit(ApiRequest request) {
@@ -185,6 +185,7 @@ public final class ExplainRoute implements ApiHandler {
         T run() throws InterruptedException;
     }
 
+    /** A call reads its objects in its turn, so that waiting callers hold none. */
     private <T> T inTurn(SchedulerCall<T> call) throws InterruptedException {
         if (!turn.tryLock(TURN_LIMIT.toNanos(), TimeUnit.NANOSECONDS)) {
             throw new ApiStatusException(

@@ -32,7 +32,7 @@ public final class FailoverSurvey implements StatusSource, AutoCloseable {
     private static final int PAUSE_FACTOR = 100;
 
     private final NodeLossEvaluator scheduler;
-    private final CachedFailover failover;
+    private final ObjectReader objects;
     private final Thread thread = Thread.ofVirtual().name("failover-survey").unstarted(this::run);
     private volatile List<Problem> problems = List.of();
 
@@ -41,7 +41,7 @@ public final class FailoverSurvey implements StatusSource, AutoCloseable {
 
     FailoverSurvey(NodeLossEvaluator scheduler, ObjectReader objects) {
         this.scheduler = scheduler;
-        this.failover = new CachedFailover(objects);
+        this.objects = objects;
     }
 
     public static FailoverSurvey open(NodeLossEvaluator scheduler, ObjectReader objects) {
@@ -79,6 +79,7 @@ public final class FailoverSurvey implements StatusSource, AutoCloseable {
 
     /** Counts a pod from its second round on, because a new one has an obstacle for a moment. */
     List<Problem> survey() throws InterruptedException {
+        var failover = new CachedFailover(objects);
         var found = new ArrayList<Problem>();
         var hindered = new HashSet<String>();
         for (String node : failover.fencingNodes()) {

@@ -59,7 +59,6 @@ public final class NodeLossExplainer {
 
     private final NodeLossEvaluator scheduler;
     private final ObjectReader objects;
-    private final CachedFailover failover;
     private final Function<Set<String>, QuorumLoss> quorumWithout;
 
     /**
@@ -71,23 +70,24 @@ public final class NodeLossExplainer {
             Function<Set<String>, QuorumLoss> quorumWithout) {
         this.scheduler = scheduler;
         this.objects = objects;
-        this.failover = new CachedFailover(objects);
         this.quorumWithout = quorumWithout;
     }
 
     NodeLoss explain(Node node) throws InterruptedException {
-        return explain(node, pods -> volumes(node, pods));
+        var failover = new CachedFailover(objects);
+        return explain(node, failover, pods -> volumes(node, pods, failover));
     }
 
     /** The verdict does not depend on the volumes, whose search reads all of them. */
-    NodeLoss explainWithoutVolumes(Node node) throws InterruptedException {
-        return explain(node, _ -> List.of());
+    NodeLoss explainWithoutVolumes(Node node, CachedFailover failover) throws InterruptedException {
+        return explain(node, failover, _ -> List.of());
     }
 
-    private NodeLoss explain(Node node, Function<List<Pod>, List<LostVolume>> volumes)
+    private NodeLoss explain(
+            Node node, CachedFailover failover, Function<List<Pod>, List<LostVolume>> volumes)
             throws InterruptedException {
         String name = node.getMetadata().getName();
-        List<DisplacedPod> displaced = displace(name);
+        List<DisplacedPod> displaced = displace(name, failover);
         List<Pod> pods = displaced.stream().map(DisplacedPod::pod).toList();
         return NodeLoss.of(
                 name,
@@ -113,11 +113,12 @@ public final class NodeLossExplainer {
         if (node.getStatus() != null) {
             node.getStatus().getAddresses().forEach(address -> hosts.add(address.getAddress()));
         }
-        return hosts;
+        return Set.copyOf(hosts);
     }
 
     /** An obstacle can depend on the node's other pods, which only a first evaluation lists. */
-    private List<DisplacedPod> displace(String node) throws InterruptedException {
+    private List<DisplacedPod> displace(String node, CachedFailover failover)
+            throws InterruptedException {
         List<DisplacedPod> unhindered = scheduler.evaluateLoss(node, _ -> Optional.empty());
         Map<String, String> obstacles =
                 failover.obstacles(node, unhindered.stream().map(DisplacedPod::pod).toList());
@@ -127,12 +128,13 @@ public final class NodeLossExplainer {
         Function<Pod, Optional<String>> obstacle =
                 pod -> Optional.ofNullable(obstacles.get(pod.getMetadata().getUid()));
         return scheduler.evaluateLoss(node, obstacle).stream()
-                .map(one -> withObstacle(one, obstacle.apply(one.pod())))
+                .map(one -> withObstacle(one, obstacle.apply(one.pod()), failover))
                 .toList();
     }
 
     /** A Deployment replaces its pod despite an obstacle, but the volume does not follow. */
-    private DisplacedPod withObstacle(DisplacedPod one, Optional<String> obstacle) {
+    private static DisplacedPod withObstacle(
+            DisplacedPod one, Optional<String> obstacle, CachedFailover failover) {
         return obstacle.isPresent()
                         && one.fate() == Fate.MOVES
                         && failover.hasExclusiveVolume(one.pod())
@@ -190,13 +192,20 @@ public final class NodeLossExplainer {
                                                 pod -> pod.getMetadata().getNamespace())));
         var lost = new ArrayList<LostService>();
         byNamespace.forEach(
-                (namespace, local) ->
-                        objects.list(SERVICES, namespace).stream()
-                                .filter(one -> local.stream().anyMatch(pod -> maySelect(one, pod)))
-                                .map(service -> service.at("/metadata/name").asString(""))
-                                .map(name -> new ObjectKey(namespace, name))
-                                .flatMap(key -> findLost(key, node, addresses).stream())
-                                .forEach(lost::add));
+                (namespace, local) -> {
+                    Set<String> names =
+                            objects.stream(SERVICES, namespace)
+                                    .filter(
+                                            one ->
+                                                    local.stream()
+                                                            .anyMatch(pod -> maySelect(one, pod)))
+                                    .map(service -> service.at("/metadata/name").asString(""))
+                                    .collect(Collectors.toSet());
+                    var endpoints = new ServiceEndpointCounts(node, addresses);
+                    objects.labelled(SLICES, namespace, ServiceEndpointCounts.SERVICE_LABEL, names)
+                            .forEach(endpoints::add);
+                    lost.addAll(endpoints.lost(namespace));
+                });
         return lost;
     }
 
@@ -208,71 +217,42 @@ public final class NodeLossExplainer {
                 .allMatch(term -> term.getValue().asString("").equals(labels.get(term.getKey())));
     }
 
-    /** On a node that is not ready, the loss itself has made the endpoints unready. */
-    private Optional<LostService> findLost(ObjectKey service, Node node, Set<String> addresses) {
-        var endpoints = new HashSet<String>();
-        String label = "kubernetes.io/service-name";
-        for (var slice : objects.labelled(SLICES, service.namespace(), label, service.name())) {
-            for (JsonNode endpoint : slice.path("endpoints")) {
-                boolean ready = endpoint.at("/conditions/ready").asBoolean(true);
-                String address = endpoint.at("/addresses/0").asString("");
-                boolean here =
-                        endpoint.path("nodeName").asString("").equals(node.getMetadata().getName())
-                                || addresses.contains(address);
-                if (ready && !here) {
-                    return Optional.empty();
-                }
-                if (here && (ready || !NodeStates.ready(node))) {
-                    // A pod with two address families is one endpoint.
-                    endpoints.add(endpoint.at("/targetRef/name").asString(address));
-                }
-            }
-        }
-        return Optional.of(new LostService(service.namespace(), service.name(), endpoints.size()))
-                .filter(_ -> !endpoints.isEmpty());
-    }
-
     /** It includes the claimed volumes that no pod uses at the moment. */
-    private List<LostVolume> volumes(Node node, List<Pod> pods) {
+    private List<LostVolume> volumes(Node node, List<Pod> pods, CachedFailover failover) {
         Set<String> claims =
                 pods.stream()
                         .flatMap(pod -> PodClaims.of(pod).stream())
                         .map(ObjectKey::toString)
                         .collect(Collectors.toSet());
-        var lost = new ArrayList<LostVolume>();
-        var others = new ArrayList<Node>();
-        for (JsonNode volume : objects.list(VOLUMES, "")) {
-            JsonNode ref = volume.at("/spec/claimRef");
-            if (!ref.isObject()) {
-                continue;
-            }
-            String name = volume.at("/metadata/name").asString("");
-            String claim = ref.path("namespace").asString("") + "/" + ref.path("name").asString("");
-            JsonNode required = volume.at("/spec/nodeAffinity/required");
-            if (required.isObject()
-                    && isOnlyMatch(
-                            ObjectCodec.fromTree(required, NodeSelector.class), node, others)) {
-                lost.add(new LostVolume(name, claim, "its node affinity matches no other node"));
-            } else if (volume.at("/spec/hostPath").isObject() && claims.contains(claim)) {
-                lost.add(new LostVolume(name, claim, "it is a hostPath, whose data stays behind"));
-            }
-        }
-        return lost;
+        return objects.stream(VOLUMES, "")
+                .filter(volume -> volume.at("/spec/claimRef").isObject())
+                .flatMap(volume -> findLost(volume, node, claims, failover).stream())
+                .toList();
     }
 
-    /**
-     * @param others the other nodes; filled when they are first needed
-     */
-    private boolean isOnlyMatch(NodeSelector selector, Node node, List<Node> others) {
-        if (!matches(selector, node)) {
-            return false;
+    private static Optional<LostVolume> findLost(
+            JsonNode volume, Node node, Set<String> claims, CachedFailover failover) {
+        JsonNode ref = volume.at("/spec/claimRef");
+        String name = volume.at("/metadata/name").asString("");
+        String claim = ref.path("namespace").asString("") + "/" + ref.path("name").asString("");
+        JsonNode required = volume.at("/spec/nodeAffinity/required");
+        if (required.isObject()
+                && isOnlyMatch(
+                        ObjectCodec.fromTree(required, NodeSelector.class), node, failover)) {
+            return Optional.of(
+                    new LostVolume(name, claim, "its node affinity matches no other node"));
         }
-        if (others.isEmpty()) {
-            failover.nodes().stream()
-                    .filter(other -> !ObjectKey.of(other).equals(ObjectKey.of(node)))
-                    .forEach(others::add);
-        }
-        return others.stream().noneMatch(other -> matches(selector, other));
+        return volume.at("/spec/hostPath").isObject() && claims.contains(claim)
+                ? Optional.of(
+                        new LostVolume(name, claim, "it is a hostPath, whose data stays behind"))
+                : Optional.empty();
+    }
+
+    private static boolean isOnlyMatch(NodeSelector selector, Node node, CachedFailover failover) {
+        return matches(selector, node)
+                && failover.nodes().get().stream()
+                        .filter(other -> !ObjectKey.of(other).equals(ObjectKey.of(node)))
+                        .noneMatch(other -> matches(selector, other));
     }
 
     private static boolean matches(NodeSelector selector, Node node) {

@@ -3,13 +3,11 @@ package io.trireme.deploy.scheduling;
 import io.fabric8.kubernetes.api.model.Node;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.client.json.ObjectCodec;
-import io.trireme.controllers.workload.NodeStates;
+import io.trireme.deploy.status.Conditions;
 import io.trireme.deploy.status.NodeLossCheck;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import tools.jackson.databind.JsonNode;
 
 import java.time.Duration;
 import java.util.Comparator;
@@ -101,21 +99,26 @@ public final class NodeLossSurvey implements NodeLossCheck, AutoCloseable {
     }
 
     private Optional<String> survey(long start) throws InterruptedException {
-        List<Node> nodes =
-                objects.list(NodeLossExplainer.NODES, "").stream()
+        List<String> nodes =
+                objects.stream(NodeLossExplainer.NODES, "")
                         .filter(node -> !node.at("/metadata/labels").has(NodeLossExplainer.HOLLOW))
+                        .filter(Conditions::isReady)
+                        .map(node -> node.at("/metadata/name").asString(""))
                         .sorted(
-                                Comparator.comparing(
-                                                (JsonNode node) ->
-                                                        name(node).compareTo(position) < 0)
-                                        .thenComparing(NodeLossSurvey::name))
-                        .map(node -> ObjectCodec.fromTree(node, Node.class))
-                        .filter(NodeStates::ready)
+                                Comparator.comparing((String name) -> name.compareTo(position) < 0)
+                                        .thenComparing(Comparator.naturalOrder()))
                         .toList();
-        for (Node node : nodes.subList(0, Math.min(nodes.size(), NODES_PER_ROUND))) {
+        var failover = new CachedFailover(objects);
+        for (String name : nodes.subList(0, Math.min(nodes.size(), NODES_PER_ROUND))) {
             long before = System.nanoTime();
-            position = node.getMetadata().getName();
-            NodeLoss loss = explainer.explainWithoutVolumes(node);
+            position = name;
+            Optional<Node> node =
+                    objects.find(NodeLossExplainer.NODES, "", name)
+                            .map(tree -> ObjectCodec.fromTree(tree, Node.class));
+            if (node.isEmpty()) {
+                return Optional.of(UNDER_WAY);
+            }
+            NodeLoss loss = explainer.explainWithoutVolumes(node.get(), failover);
             if (!loss.survives()) {
                 passed = 0;
                 return Optional.of(
@@ -132,10 +135,6 @@ public final class NodeLossSurvey implements NodeLossCheck, AutoCloseable {
             passed--;
         }
         return passed >= nodes.size() ? Optional.empty() : Optional.of(UNDER_WAY);
-    }
-
-    private static String name(JsonNode node) {
-        return node.at("/metadata/name").asString("");
     }
 
     @Override

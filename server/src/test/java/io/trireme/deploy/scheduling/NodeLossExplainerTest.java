@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 final class NodeLossExplainerTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -216,7 +217,7 @@ final class NodeLossExplainerTest {
                 .put("trireme.io/fence-guarded-renewal", "never");
         assertTrue(explainer.explain(node).survives());
 
-        objects.list(NodeLossExplainer.VOLUMES, "").getFirst().withObject("/spec/local");
+        objects.find(NodeLossExplainer.VOLUMES, "", "disk").orElseThrow().withObject("/spec/local");
         assertStays(node, "its volume disk is local to the node");
     }
 
@@ -296,13 +297,13 @@ final class NodeLossExplainerTest {
         }
 
         @Override
-        public List<ObjectNode> list(GroupResource resource, String namespace) {
-            return byResource.getOrDefault(resource.resource(), List.of());
+        public Stream<ObjectNode> stream(GroupResource resource, String namespace) {
+            return byResource.getOrDefault(resource.resource(), List.of()).stream();
         }
 
         @Override
         public Optional<ObjectNode> find(GroupResource resource, String namespace, String name) {
-            return list(resource, namespace).stream()
+            return stream(resource, namespace)
                     .filter(object -> object.at("/metadata/name").asString("").equals(name))
                     .findFirst();
         }

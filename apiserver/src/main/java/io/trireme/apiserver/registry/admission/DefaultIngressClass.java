@@ -43,7 +43,7 @@ public final class DefaultIngressClass implements Admission {
                                     + " instead");
             return;
         }
-        cached.list(CLASSES, "").stream()
+        cached.stream(CLASSES, "")
                 .filter(DefaultIngressClass::isDefault)
                 .min(
                         Comparator.comparing(

@@ -38,7 +38,7 @@ public final class DefaultStorageClass implements Admission {
                 || !(claim.get("spec") instanceof ObjectNode spec)) {
             return;
         }
-        cached.list(CLASSES, "").stream()
+        cached.stream(CLASSES, "")
                 .filter(DefaultStorageClass::isDefault)
                 .min(
                         Comparator.comparing(DefaultStorageClass::created)

@@ -25,7 +25,7 @@ record NodeNetworkRules(ObjectReader cached) {
         return findNewValue(request, KEY_ANNOTATION)
                 .flatMap(
                         key ->
-                                cached.list(request.resource(), "").stream()
+                                cached.stream(request.resource(), "")
                                         .filter(
                                                 other ->
                                                         annotation(other, KEY_ANNOTATION)

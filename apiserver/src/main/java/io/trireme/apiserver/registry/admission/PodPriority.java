@@ -120,7 +120,7 @@ public final class PodPriority implements Admission {
         if (!isDefault(wanted)) {
             return;
         }
-        for (var one : cached.list(CLASSES, "")) {
+        for (var one : cached.stream(CLASSES, "").toList()) {
             String name = ObjectMeta.name(one);
             if (isDefault(one) && !name.equals(ObjectMeta.name(wanted))) {
                 throw Failures.forbidden(
@@ -149,7 +149,7 @@ public final class PodPriority implements Admission {
 
     /** Of several default classes the one with the lowest value counts. */
     private Optional<ObjectNode> findDefaultClass() {
-        return cached.list(CLASSES, "").stream()
+        return cached.stream(CLASSES, "")
                 .filter(PodPriority::isDefault)
                 .min((a, b) -> Integer.compare(a.path("value").asInt(), b.path("value").asInt()));
     }

@@ -180,7 +180,8 @@ public final class PodSecurity implements Admission {
                                     + " existing pods");
         }
         Map<String, List<String>> podsByReasons =
-                cached.first(CHECKED_MAX, PODS, namespace).stream()
+                cached.stream(PODS, namespace)
+                        .limit(CHECKED_MAX)
                         .filter(pod -> !config.exemptions().hasRuntimeClassOf(pod))
                         .collect(
                                 Collectors.groupingBy(

@@ -6,6 +6,8 @@ import io.trireme.apiserver.registry.object.Failures;
 import io.trireme.apiserver.upstream.ServiceEndpoints;
 import io.trireme.apiserver.upstream.ServiceEndpoints.Endpoint;
 
+import java.util.Set;
+
 /** Who answers for a Service that is proxied to. */
 final class ServiceBackends {
     private static final GroupResource SERVICES = new GroupResource("", "services");
@@ -30,7 +32,10 @@ final class ServiceBackends {
     Endpoint find(String namespace, ProxyName name) {
         boolean number = name.port().matches("[0-9]+");
         // A port's number is looked for in the Service first, and its lack told before all else.
-        if (!number && objects.labelled(SLICES, namespace, SERVICE_LABEL, name.name()).isEmpty()) {
+        if (!number
+                && objects.labelled(SLICES, namespace, SERVICE_LABEL, Set.of(name.name()))
+                        .findAny()
+                        .isEmpty()) {
             throw Failures.notFound(SERVICES, name.name());
         }
         return endpoints.require(namespace, name.name(), name.port());

@@ -82,10 +82,10 @@ final class BoundPolicies<P> implements AutoCloseable {
     }
 
     private List<InForce<P>> read() {
-        var all = around.cached().list(bindings, "").stream().map(Binding::of).toList();
+        var all = around.cached().stream(bindings, "").map(Binding::of).toList();
         var next = new HashMap<String, Policy<P>>();
         var found = new ArrayList<InForce<P>>();
-        for (var object : around.cached().list(policies, "")) {
+        for (var object : around.cached().stream(policies, "").toList()) {
             String name = Fields.text(object, "metadata", "name");
             var own = all.stream().filter(one -> one.policy().equals(name)).toList();
             if (!own.isEmpty()) {

@@ -69,7 +69,7 @@ public final class AdmissionWebhooks implements Reviewer, AutoCloseable {
                 around.cached(),
                 List.of(resource),
                 () ->
-                        around.cached().list(resource, "").stream()
+                        around.cached().stream(resource, "")
                                 .flatMap(one -> Webhook.allOf(one).stream())
                                 .toList());
     }
