@@ -358,6 +358,8 @@
                   <arg>-Xep:MissingSummary:OFF</arg>
                   <arg>-Xep:InlineMeSuggester:OFF</arg>
                   <arg>-Xep:EqualsGetClass:OFF</arg>
+                  <!-- It objects to an early `return List.of()`, although callers treat results as read-only. -->
+                  <arg>-Xep:MixedMutabilityReturnType:OFF</arg>
                 </compilerArgs>
               </configuration>
               <dependencies>
