@@ -1,8 +1,11 @@
 package io.trireme.deploy.install;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.trireme.api.io.Durable;
 import io.trireme.deploy.config.ConfigText;
 import io.trireme.deploy.pki.DurableFile;
+import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.deploy.pki.RecoveryKeys;
 import io.trireme.store.ratis.files.DamagedData;
@@ -18,22 +21,21 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The places where {@code leave} keeps a store and keys that may be the last copy. The keys stay
  * below /etc, since the store's disk must not hold what decrypts it. Old data is kept in any case,
  * because servers that joined later lack it.
  *
- * @param recoveryKeysElsewhere the ids of the recovery keys that other servers have
+ * @param keysElsewhere the ids of the recovery keys and encryption keys that other servers have
  */
 record KeptState(
-        MachineFiles files,
-        Path data,
-        Path keys,
-        Elsewhere elsewhere,
-        Set<String> recoveryKeysElsewhere) {
+        MachineFiles files, Path data, Path keys, Elsewhere elsewhere, Set<String> keysElsewhere) {
     /** The state that other servers are known to have. */
     enum Elsewhere {
         NOTHING,
@@ -42,25 +44,36 @@ record KeptState(
     }
 
     static KeptState at(
-            MachineFiles files,
-            Instant now,
-            Elsewhere elsewhere,
-            Set<String> recoveryKeysElsewhere) {
+            MachineFiles files, Instant now, Elsewhere elsewhere, Set<String> keysElsewhere) {
         String name = "left-" + now.truncatedTo(ChronoUnit.MILLIS).toString().replace(":", "");
         return new KeptState(
                 files,
                 files.serverState().resolve(name),
                 files.etc().resolve(name),
                 elsewhere,
-                recoveryKeysElsewhere);
+                keysElsewhere);
     }
 
-    private List<Path> lastRecoveryKeys() throws IOException {
-        var last = new ArrayList<Path>();
+    /** The content of each key file, without the keys that other servers have. */
+    private Map<Path, byte[]> lastKeys() throws IOException {
+        var last = new TreeMap<Path, byte[]>();
         for (Path file : RecoveryKeys.files(files.pki())) {
-            if (RecoveryKeys.findId(file).filter(recoveryKeysElsewhere::contains).isEmpty()) {
-                last.add(file);
+            if (RecoveryKeys.findId(file).filter(keysElsewhere::contains).isEmpty()) {
+                last.put(file.getFileName(), Files.readAllBytes(file));
             }
+        }
+        Path file = EncryptionKey.file(files.pki());
+        Optional<List<EncryptionKey>> own = EncryptionKey.findAll(file);
+        byte[] lines =
+                own.isEmpty()
+                        ? Files.readAllBytes(file)
+                        : own.get().stream()
+                                .filter(key -> !keysElsewhere.contains(key.id()))
+                                .map(key -> key.base64() + "\n")
+                                .collect(Collectors.joining())
+                                .getBytes(UTF_8);
+        if (lines.length > 0) {
+            last.put(file.getFileName(), lines);
         }
         return last;
     }
@@ -96,8 +109,8 @@ record KeptState(
         }
         if (keepsKeys()) {
             parts.add("the keys and the configuration in " + keys);
-        } else if (!lastRecoveryKeys().isEmpty()) {
-            parts.add("the recovery keys that no other server has in " + keys);
+        } else if (!lastKeys().isEmpty()) {
+            parts.add("the keys that no other server has in " + keys);
         }
         if (keepsAudit()) {
             parts.add("the audit log in " + audit());
@@ -119,9 +132,9 @@ record KeptState(
                                 .replace(files.pki().toString(), keys.resolve("pki").toString()));
             }
         } else {
-            for (Path key : lastRecoveryKeys()) {
+            for (var key : lastKeys().entrySet()) {
                 PrivateFolder.make(keys);
-                DurableFile.write(keys.resolve(key.getFileName()), Files.readAllBytes(key), true);
+                DurableFile.write(keys.resolve(key.getKey()), key.getValue(), true);
             }
         }
         if (keepsStore()) {

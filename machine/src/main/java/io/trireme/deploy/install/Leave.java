@@ -43,7 +43,7 @@ public final class Leave {
     private final List<Step> steps = new ArrayList<>();
 
     private Elsewhere elsewhere = Elsewhere.NOTHING;
-    private final Set<String> recoveryKeysElsewhere = new HashSet<>();
+    private final Set<String> keysElsewhere = new HashSet<>();
 
     /** Whether the others also have backups that take the place of this server's. */
     private boolean backedUp;
@@ -137,7 +137,7 @@ public final class Leave {
 
     private void planCleanup(Optional<ServerConfig> server) throws IOException {
         MachineFiles files = machine.files();
-        var aside = KeptState.at(files, machine.now(), elsewhere, recoveryKeysElsewhere);
+        var aside = KeptState.at(files, machine.now(), elsewhere, keysElsewhere);
         Optional<String> keeps = aside.describe();
         // The cleanup does it, once it has stopped the server.
         keeps.ifPresent(
@@ -336,7 +336,7 @@ public final class Leave {
         if (inventories.isEmpty()) {
             return;
         }
-        inventories.forEach(one -> recoveryKeysElsewhere.addAll(one.recoveryKeys()));
+        inventories.forEach(one -> keysElsewhere.addAll(one.keyIds()));
         boolean replicated = member && isReady(apiOf(server.raftBind(), server), server);
         elsewhere = replicated ? Elsewhere.KEYS_AND_DATA : Elsewhere.KEYS;
         backedUp =

@@ -1,5 +1,6 @@
 package io.trireme.deploy.install;
 
+import io.trireme.deploy.pki.EncryptionKey;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -166,7 +167,7 @@ final class MachineCleanupTest {
         write(files.pki().resolve("recovery-retired-0123456789abcdef.key"), "damaged");
 
         assertEquals(
-                Optional.of("the recovery keys that no other server has in " + kept.keys()),
+                Optional.of("the keys that no other server has in " + kept.keys()),
                 kept.describe());
     }
 
@@ -226,7 +227,7 @@ final class MachineCleanupTest {
         for (RecoveryKey key : keys) {
             RecoveryKeys.replace(other.pki(), key);
         }
-        Set<String> ids = Set.copyOf(BackupInventory.read(server).recoveryKeys());
+        Set<String> ids = Set.copyOf(BackupInventory.read(server).keyIds());
         MachineFiles.delete(other.root());
         return ids;
     }
@@ -242,6 +243,32 @@ final class MachineCleanupTest {
 
         assertTrue(Files.exists(kept.data().resolve("data")));
         assertFalse(Files.exists(files.etc()));
+    }
+
+    @Test
+    void keptStoreKeepsTheEncryptionKeysThatNoOtherServerHas() throws Exception {
+        var server = install(Map.of()).validate();
+        var shared = EncryptionKey.generate();
+        var own = EncryptionKey.generate();
+        EncryptionKey.addAll(EncryptionKey.file(files.pki()), List.of(shared));
+        var others = Set.copyOf(BackupInventory.read(server).keyIds());
+        EncryptionKey.addAll(EncryptionKey.file(files.pki()), List.of(own));
+        var kept = KeptState.at(files, machine.now(), KeptState.Elsewhere.KEYS, others);
+
+        machine.wipe(false, Optional.of(kept));
+
+        assertEquals(List.of(own), EncryptionKey.readAll(EncryptionKey.file(kept.keys())));
+    }
+
+    @Test
+    void damagedEncryptionKeyStaysWhole() throws Exception {
+        install(Map.of());
+        write(EncryptionKey.file(files.pki()), "damaged");
+        var kept = KeptState.at(files, machine.now(), KeptState.Elsewhere.KEYS, Set.of());
+
+        machine.wipe(false, Optional.of(kept));
+
+        assertEquals("damaged", Files.readString(EncryptionKey.file(kept.keys())));
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.trireme.deploy.backup.BackupDirectory;
 import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.deploy.pki.RecoveryKeys;
 
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The copies in one server's backup-dir. The components are the fields of a JSON document.
@@ -24,16 +26,19 @@ import java.util.Optional;
  * @param stretches the moments that can be restored from the server's archive
  * @param offSite the server's {@code archive-url}
  * @param recoveryKeys the ids of the server's intact recovery keys, including retired ones
+ * @param encryptionKeys the ids of the keys in the server's encryption.key
  */
 public record BackupInventory(
         String clusterId,
         List<BackupFile> backups,
         List<ArchiveSource.Stretch> stretches,
         Optional<String> offSite,
-        List<String> recoveryKeys) {
+        List<String> recoveryKeys,
+        List<String> encryptionKeys) {
     public BackupInventory {
         // A server of release 0.4.0 does not send them.
         recoveryKeys = requireNonNullElse(recoveryKeys, List.of());
+        encryptionKeys = requireNonNullElse(encryptionKeys, List.of());
     }
 
     /**
@@ -53,7 +58,17 @@ public record BackupInventory(
                 files(server),
                 ArchiveSource.stretches(new BackupDirectory(server)),
                 server.backups().archive().offSite().map(ArchiveUrl::toString),
-                keys);
+                keys,
+                EncryptionKey.findAll(EncryptionKey.file(server.pkiDir()))
+                        .orElse(List.of())
+                        .stream()
+                        .map(EncryptionKey::id)
+                        .toList());
+    }
+
+    /** The ids of the keys with which this server decrypts backups and stores. */
+    public List<String> keyIds() {
+        return Stream.concat(recoveryKeys.stream(), encryptionKeys.stream()).toList();
     }
 
     /** The scheduled backups, including those of other servers that share the directory. */

@@ -10,6 +10,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -60,6 +61,15 @@ public record EncryptionKey(String base64) {
             throw new ConfigException(file + " is not a file of encryption keys");
         }
         return parse(PemFiles.readText(file), file.toString());
+    }
+
+    /** As {@link #readAll}, but empty if the file is damaged. */
+    public static Optional<List<EncryptionKey>> findAll(Path file) throws IOException {
+        try {
+            return Optional.of(readAll(file));
+        } catch (ConfigException _) {
+            return Optional.empty();
+        }
     }
 
     /** Parses the text of a key file. */
