@@ -221,8 +221,12 @@ final class InstallIT {
     @Test
     @Order(4)
     void serverThatLeavesKeepsNothingAndIsForgotten() throws Exception {
-        String plan = succeed(THIRD, "trireme leave");
-        assertTrue(plan.contains("evict default/web (no controller recreates it)"), plan);
+        Result rejected = machines.type(THIRD, "trireme leave");
+        assertEquals(78, rejected.exit(), rejected::describe);
+        assertTrue(rejected.err().contains("accept that): default/web"), rejected::describe);
+
+        String plan = succeed(THIRD, "trireme leave --delete-unmanaged-pods");
+        assertTrue(plan.contains("evict default/web"), plan);
         assertEquals("", succeed(THIRD, LEFTOVERS));
         assertEquals(List.of("node-1", "node-2"), voters());
         assertEquals("node-1=True node-2=True", nodes());

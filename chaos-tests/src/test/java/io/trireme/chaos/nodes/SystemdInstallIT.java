@@ -264,7 +264,7 @@ final class SystemdInstallIT {
     @Test
     @Order(7)
     void machineThatLeavesKeepsOnlyItsVolumes() throws Exception {
-        succeed(SECOND, "trireme leave");
+        succeed(SECOND, "trireme leave --delete-unmanaged-pods");
 
         assertEquals("disabled inactive disabled inactive", unitStates(SECOND));
         assertEquals("/var/lib/trireme-volumes", succeed(SECOND, "set +e\n" + InstallIT.LEFTOVERS));

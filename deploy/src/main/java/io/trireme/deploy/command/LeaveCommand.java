@@ -34,6 +34,7 @@ public final class LeaveCommand implements Callable<Integer> {
                     "clean this machine without contacting the cluster, which keeps its node and member; data and keys are set aside")
     private boolean force;
 
+    @Mixin private DrainOptions drain;
     @Mixin private MachineRun run;
     @Mixin private Prompt prompt;
 
@@ -41,7 +42,7 @@ public final class LeaveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        var options = new Leave.Options(dryRun, force, deleteCluster);
+        var options = new Leave.Options(dryRun, force, deleteCluster, drain.accepted());
         return run.run(
                 machine -> new Report(dryRun, new Leave(machine, options).run(prompt::confirm)));
     }

@@ -11,8 +11,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
-import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 
 /** Starts a rolling restart or reboot. */
@@ -51,15 +51,7 @@ public final class RestartCommand implements Callable<Integer> {
             description = "drain and reboot one machine at a time, within the disruption budgets")
     private boolean reboot;
 
-    @Option(
-            names = "--force",
-            description = "with --reboot, also evict pods that have no controller; they are lost")
-    private boolean force;
-
-    @Option(
-            names = "--delete-emptydir-data",
-            description = "with --reboot, also evict pods with emptyDir volumes; that data is lost")
-    private boolean deleteEmptyDirData;
+    @Mixin private DrainOptions drain;
 
     @Parameters(paramLabel = "NAME", description = "the machines (default: all)")
     private List<String> names = List.of();
@@ -75,15 +67,10 @@ public final class RestartCommand implements Callable<Integer> {
         if (names.stream().anyMatch(name -> name.replace(",", "").isBlank())) {
             throw new ConfigException("a machine's name is empty");
         }
-        var accepted = EnumSet.noneOf(DrainLoss.class);
-        if (force) {
-            accepted.add(DrainLoss.UNMANAGED_PODS);
-        }
-        if (deleteEmptyDirData) {
-            accepted.add(DrainLoss.EMPTY_DIR_DATA);
-        }
+        Set<DrainLoss> accepted = drain.accepted();
         if (!reboot && !accepted.isEmpty()) {
-            throw new ConfigException("--force and --delete-emptydir-data need --reboot");
+            throw new ConfigException(
+                    "--delete-unmanaged-pods and --delete-emptydir-data need --reboot");
         }
         Scope scope = servers ? Scope.SERVERS : agents ? Scope.AGENTS : Scope.ALL;
         return operation.run(

@@ -15,6 +15,7 @@ import io.trireme.deploy.join.JoinApi;
 import io.trireme.deploy.join.JoinClient;
 import io.trireme.deploy.join.JoinProof;
 import io.trireme.deploy.join.PeerMarker;
+import io.trireme.deploy.restart.DrainLoss;
 import io.trireme.node.agent.AgentConfig;
 
 import tools.jackson.databind.JsonNode;
@@ -51,8 +52,10 @@ public final class Leave {
     /**
      * @param force whether to leave the cluster as it is and only clean this machine
      * @param deleteCluster whether the last server may leave, which ends the cluster
+     * @param accepted the losses that the drain may cause
      */
-    public record Options(boolean dryRun, boolean force, boolean deleteCluster) {}
+    public record Options(
+            boolean dryRun, boolean force, boolean deleteCluster, Set<DrainLoss> accepted) {}
 
     private record Step(String description, Waiter.Action action) {}
 
@@ -416,13 +419,8 @@ public final class Leave {
         }
         NodeRemoval node = found.get();
         var pods =
-                node.podsToEvict().stream()
-                        .map(
-                                pod ->
-                                        ObjectKey.of(pod)
-                                                + (pod.getMetadata().getOwnerReferences().isEmpty()
-                                                        ? " (no controller recreates it)"
-                                                        : ""))
+                node.podsToEvict(options.accepted(), "nothing was changed").stream()
+                        .map(pod -> ObjectKey.of(pod).toString())
                         .toList();
         steps.add(
                 new Step(
@@ -431,7 +429,7 @@ public final class Leave {
                                 + (pods.isEmpty()
                                         ? ", which has no pods to evict"
                                         : " and evict " + String.join(", ", pods)),
-                        () -> node.drain(machine.waiter())));
+                        () -> node.drain(machine.waiter(), options.accepted())));
         steps.add(
                 new Step(
                         "stop the agent and delete node " + node.name(),

@@ -5,8 +5,10 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
+import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.join.JoinClient;
 import io.trireme.deploy.restart.Drain;
+import io.trireme.deploy.restart.DrainLoss;
 import io.trireme.deploy.wait.NotYetException;
 import io.trireme.node.agent.AgentAccess;
 import io.trireme.node.agent.AgentConfig;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The drain and deletion of this machine's Node, with the node's own certificate. */
 final class NodeRemoval implements AutoCloseable {
@@ -51,13 +54,23 @@ final class NodeRemoval implements AutoCloseable {
         return client.isRevoked();
     }
 
-    /** The pods that a drain evicts: all but finished, DaemonSet and mirror pods. */
-    List<Pod> podsToEvict() throws InterruptedException {
-        return new Drain(client.api(), name).podsToEvict();
+    /**
+     * The pods that a drain evicts: all but finished, DaemonSet and mirror pods.
+     *
+     * @param outcome the state in which a rejection leaves the node
+     * @throws RejectedException if evicting one would cause a loss that is not accepted
+     */
+    List<Pod> podsToEvict(Set<DrainLoss> accepted, String outcome) throws InterruptedException {
+        List<Pod> pods = new Drain(client.api(), name).podsToEvict();
+        Optional<String> objection = DrainLoss.findObjection(accepted, pods);
+        if (objection.isPresent()) {
+            throw new RejectedException(outcome + ", because " + objection.get());
+        }
+        return pods;
     }
 
     /** Cordons the node, evicts its pods within their disruption budgets, and waits for them. */
-    void drain(Waiter waiter) throws IOException, InterruptedException {
+    void drain(Waiter waiter, Set<DrainLoss> accepted) throws IOException, InterruptedException {
         waiter.until(
                 "the cordon",
                 () ->
@@ -73,7 +86,9 @@ final class NodeRemoval implements AutoCloseable {
                                                                 Map.of("unschedulable", true)))));
         var pods = new ArrayList<Pod>();
         String drain = "the drain of node " + name + ", which stays cordoned";
-        waiter.until(drain, () -> pods.addAll(podsToEvict()));
+        // Pods may have arrived since the plan.
+        String outcome = "node " + name + " was only cordoned";
+        waiter.until(drain, () -> pods.addAll(podsToEvict(accepted, outcome)));
         waiter.until(drain, () -> evict(pods));
     }
 

@@ -356,7 +356,7 @@ final class MachineCleanupTest {
     @Test
     void declinedLeaveNamesTheClusterAndChangesNothing() throws Exception {
         install(Map.of());
-        var leave = new Leave(machine, new Leave.Options(false, true, true));
+        var leave = new Leave(machine, new Leave.Options(false, true, true, Set.of()));
 
         var declined =
                 assertThrows(
@@ -426,7 +426,7 @@ final class MachineCleanupTest {
         assertFails(
                 RejectedException.class,
                 "has data; restore the file",
-                () -> new Leave(machine, new Leave.Options(false, false, false)).run(_ -> {}));
+                () -> new Leave(machine, new Leave.Options(false, false, false, Set.of())).run(_ -> {}));
 
         assertTrue(MachineFiles.hasContent(files.store()));
         assertEquals(Set.of(Service.SERVER), running);
@@ -708,7 +708,7 @@ final class MachineCleanupTest {
     }
 
     private void forceLeave() throws IOException, InterruptedException {
-        new Leave(machine, new Leave.Options(false, true, true)).run(_ -> {});
+        new Leave(machine, new Leave.Options(false, true, true, Set.of())).run(_ -> {});
     }
 
     private static void write(Path file, String text) throws IOException {

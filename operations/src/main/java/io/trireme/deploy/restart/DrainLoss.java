@@ -11,7 +11,9 @@ import java.util.stream.Stream;
 
 /** The losses that an eviction causes, and that the operator must allow, as for kubectl drain. */
 public enum DrainLoss {
-    UNMANAGED_PODS("--force", "these pods have no controller, so nothing would create them again"),
+    UNMANAGED_PODS(
+            "--delete-unmanaged-pods",
+            "these pods have no controller, so nothing would create them again"),
     EMPTY_DIR_DATA("--delete-emptydir-data", "these pods would lose the data of emptyDir volumes");
 
     private static final int PODS_SHOWN = 20;
@@ -24,6 +26,16 @@ public enum DrainLoss {
     DrainLoss(String flag, String effect) {
         this.flag = flag;
         this.effect = effect;
+    }
+
+    /** Names the pods whose eviction would cause a loss that the operator has not accepted. */
+    public static Optional<String> findObjection(
+            Collection<DrainLoss> accepted, List<Pod> evicted) {
+        return findObjection(victims(allBut(accepted), evicted));
+    }
+
+    static List<DrainLoss> allBut(Collection<DrainLoss> accepted) {
+        return Stream.of(values()).filter(loss -> !accepted.contains(loss)).toList();
     }
 
     static String format(Collection<DrainLoss> losses) {

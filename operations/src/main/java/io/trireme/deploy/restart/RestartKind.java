@@ -108,8 +108,7 @@ public record RestartKind(boolean local, Supplier<ApiClient> admin) implements O
 
     private List<Step> planReboot(List<Machine> machines, List<DrainLoss> accepted)
             throws InterruptedException {
-        List<DrainLoss> forbidden =
-                Stream.of(DrainLoss.values()).filter(loss -> !accepted.contains(loss)).toList();
+        List<DrainLoss> forbidden = DrainLoss.allBut(accepted);
         var evicted = new ArrayList<DrainLoss.Victim>();
         for (Machine machine : machines) {
             if (machine.node() && machine.ready() && !forbidden.isEmpty()) {

@@ -241,7 +241,7 @@ final class CordonsTest {
     void rebootNamesWhatItWouldLoseAndNeedsAFlagForEachLoss() throws Exception {
         createPodsThatADrainWouldLose();
         String bare =
-                "these pods have no controller, so nothing would create them again (pass --force to accept that): shop/bare";
+                "these pods have no controller, so nothing would create them again (pass --delete-unmanaged-pods to accept that): shop/bare";
         String cache =
                 "these pods would lose the data of emptyDir volumes (pass --delete-emptydir-data to accept that): shop/cache";
 
