@@ -75,6 +75,7 @@
         jid: "{{ trireme_job.ansible_job_id }}"
       register: trireme_result
       until: trireme_result is finished
+      failed_when: trireme_result.rc | default(1) not in [0, 4]
       retries: 360
       delay: 10
 
@@ -83,3 +84,8 @@
         path: /etc/trireme-setup/{{ item }}
         state: absent
       loop: [trireme.deb, secret]
+
+    - name: Report a node that is installed but fails its check
+      ansible.builtin.fail:
+        msg: "{{ trireme_result.stderr_lines + trireme_result.stdout_lines }}"
+      when: trireme_result.rc == 4

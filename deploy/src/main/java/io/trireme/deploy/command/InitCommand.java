@@ -34,7 +34,8 @@ import java.util.concurrent.Callable;
         description = {
             "Creates a cluster with this machine as its first server and node, and prints the `trireme join` commands for the others.",
             "With --secrets-file, run it on every server: the first creates the cluster if all are empty, and otherwise each joins.",
-            "Needs root and containerd. It can be run again, and leaves nothing behind if it fails, except a restored or prepared cluster that is already serving."
+            "Needs root and containerd. It can be run again, and leaves nothing behind if it fails, except a restored or prepared cluster that is already serving.",
+            "Exits with 4 if the machine is installed, but its node fails the final check."
         },
         sortOptions = false,
         abbreviateSynopsis = true,

@@ -34,7 +34,8 @@ import java.util.concurrent.Callable;
         name = "join",
         description = {
             "Joins this machine to a cluster as a server and node, or as a worker.",
-            "Needs root and containerd. It can be run again, and leaves nothing behind if it fails."
+            "Needs root and containerd. It can be run again, and leaves nothing behind if it fails.",
+            "Exits with 4 if the machine is installed, but its node fails the final check."
         },
         sortOptions = false,
         abbreviateSynopsis = true,

@@ -25,6 +25,9 @@ import java.util.Optional;
 
 /** The options and the frame that {@code init}, {@code join} and {@code leave} have in common. */
 final class MachineRun implements Machine.Output {
+    /** The machine is installed, so the setup unit and the Ansible role must not try again. */
+    private static final int EXIT_CHECK_FAILED = 4;
+
     @Mixin private ProgressDisplay display;
 
     @Option(
@@ -33,6 +36,8 @@ final class MachineRun implements Machine.Output {
             converter = TimeoutOption.Converter.class,
             description = "how long to wait for the services and the cluster in all (default: 5m)")
     private Duration timeout = Duration.ofMinutes(5);
+
+    private boolean checkFailed;
 
     interface Task {
         /** Returns the report for {@code -o json}. */
@@ -43,7 +48,7 @@ final class MachineRun implements Machine.Output {
         try (var machine =
                 Machine.open(MachineRun::parseAgent, this, timeout, InstantSource.system())) {
             print(task.run(machine));
-            return 0;
+            return checkFailed ? EXIT_CHECK_FAILED : 0;
         } catch (AgentConfigException e) {
             throw new ConfigException(e.getMessage(), e);
         } catch (ApiClientException | ApiUnreachableException e) {
@@ -56,14 +61,21 @@ final class MachineRun implements Machine.Output {
     }
 
     Optional<CheckReport> checkNode(Machine machine) throws InterruptedException {
-        return new MachineCheck(machine, check()).afterInstall();
+        return afterInstall(machine, check());
     }
 
     /**
      * Any other Node may still be joining, or be from a backup and show Ready although it is lost.
      */
     Optional<CheckReport> checkFirstNode(Machine machine) throws InterruptedException {
-        return new MachineCheck(machine, check().withoutPeer()).afterInstall();
+        return afterInstall(machine, check().withoutPeer());
+    }
+
+    private Optional<CheckReport> afterInstall(Machine machine, ClusterCheck check)
+            throws InterruptedException {
+        var outcome = new MachineCheck(machine, check).afterInstall();
+        checkFailed = outcome.failed();
+        return outcome.report();
     }
 
     private ClusterCheck check() {

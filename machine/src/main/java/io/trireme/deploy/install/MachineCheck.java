@@ -34,11 +34,21 @@ public final class MachineCheck {
     }
 
     /**
+     * The result of an installation's check.
+     *
+     * @param report empty if the check does not apply to this machine, or could not run
+     * @param failed whether it failed or could not run
+     */
+    public record Outcome(Optional<CheckReport> report, boolean failed) {
+        static final Outcome SKIPPED = new Outcome(Optional.empty(), false);
+    }
+
+    /**
      * The last step of {@code init} and {@code join}. On a server it ends with the cluster's
      * health. It reports every failure, and throws none.
      */
-    public Optional<CheckReport> afterInstall() throws InterruptedException {
-        Optional<CheckReport> report = checkNode();
+    public Outcome afterInstall() throws InterruptedException {
+        Outcome outcome = checkNode();
         try {
             Optional<ServerConfig> server = machine.findServer();
             if (server.isPresent()) {
@@ -49,7 +59,7 @@ public final class MachineCheck {
                     "warning: cannot read the cluster's health: %s; run `trireme status`"
                             .formatted(e.getMessage()));
         }
-        return report;
+        return outcome;
     }
 
     private void reportHealth(ServerConfig server) throws IOException, InterruptedException {
@@ -63,28 +73,28 @@ public final class MachineCheck {
                 server, Endpoint.adminTls(server.pkiDir()), StatusReader.TIMEOUT);
     }
 
-    private Optional<CheckReport> checkNode() throws InterruptedException {
+    private Outcome checkNode() throws InterruptedException {
         String kept = "The installation is complete. Fix the cause, and run `trireme check`.";
         try {
             Optional<AgentConfig> agent = machine.findAgent();
             if (agent.isEmpty()) {
-                return Optional.empty();
+                return Outcome.SKIPPED;
             }
             machine.report("");
             if (!NEEDED.stream().allMatch(agent.get()::runs)) {
                 machine.report("Run `trireme check` once the agent's disabled parts are replaced.");
-                return Optional.empty();
+                return Outcome.SKIPPED;
             }
             CheckReport report = run();
             machine.result(report.text() + (report.passed() ? "" : " " + kept));
-            return Optional.of(report);
+            return new Outcome(Optional.of(report), !report.passed());
         } catch (IOException | RuntimeException e) {
             machine.report(
-                    "warning: cannot check this node: "
+                    "Cannot check this node: "
                             + Objects.toString(e.getMessage(), e.toString())
                             + "\n"
                             + kept);
-            return Optional.empty();
+            return new Outcome(Optional.empty(), true);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.trireme.deploy.install;
 
-import io.trireme.deploy.pki.EncryptionKey;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,12 +11,14 @@ import io.trireme.api.names.IpRange;
 import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.backup.BackupDirectory;
 import io.trireme.deploy.backups.BackupInventory;
+import io.trireme.deploy.check.ClusterCheck;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.ClusterTokens;
 import io.trireme.deploy.pki.BootstrapPki;
 import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.deploy.pki.RecoveryKeys;
 import io.trireme.deploy.wait.Wait;
@@ -42,6 +43,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -343,6 +345,19 @@ final class MachineCleanupTest {
     }
 
     @Test
+    void finalCheckFailsIfItCannotRunButNotOnAMachineWithoutANode() throws Exception {
+        var check =
+                new MachineCheck(
+                        machine,
+                        new ClusterCheck(Duration.ofMinutes(1), new Random(1), reported::add));
+        assertFalse(check.afterInstall().failed());
+
+        Files.createDirectories(files.agentEnv());
+
+        assertTrue(check.afterInstall().failed(), reported::toString);
+    }
+
+    @Test
     void forcedLeaveKeepsTheAuditLog() throws Exception {
         install(Map.of());
         write(files.audit().resolve("a.log"), "events");
@@ -426,7 +441,9 @@ final class MachineCleanupTest {
         assertFails(
                 RejectedException.class,
                 "has data; restore the file",
-                () -> new Leave(machine, new Leave.Options(false, false, false, Set.of())).run(_ -> {}));
+                () ->
+                        new Leave(machine, new Leave.Options(false, false, false, Set.of()))
+                                .run(_ -> {}));
 
         assertTrue(MachineFiles.hasContent(files.store()));
         assertEquals(Set.of(Service.SERVER), running);
