@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,7 @@ final class ChainReplay {
     private Optional<Path> merged = Optional.empty();
     private long position;
     private Instant time = Instant.EPOCH;
+    private ClusterVersion version = ClusterVersion.ARCHIVE;
 
     ChainReplay(
             ArchiveSource source,
@@ -148,12 +150,17 @@ final class ChainReplay {
                     if (one.revision() > position && one.revision() <= revision) {
                         overlay.add(one);
                         time = one.change().time();
+                        raise(reader.version());
                     }
                 }
             }
         }
         position = Math.min(revision, segment.last());
         Files.delete(path);
+    }
+
+    private void raise(ClusterVersion needed) {
+        version = Collections.max(List.of(version, needed));
     }
 
     /** Writes the state so far as a backup, and empties the overlay. */
@@ -192,7 +199,6 @@ final class ChainReplay {
         private final Map<LeaseId, Long> leases = new HashMap<>(overlay.leases());
         private final List<AuthRows.SavedRow> auth = new ArrayList<>();
         private String clusterId = "";
-        private ClusterVersion version = ClusterVersion.ARCHIVE;
         private BackupWriter writer;
         private long keys;
 
@@ -203,7 +209,7 @@ final class ChainReplay {
         @Override
         public void begin(BackupOrigin origin, Revision revision, ClusterVersion clusterVersion) {
             clusterId = origin.clusterId();
-            version = clusterVersion;
+            raise(clusterVersion);
         }
 
         @Override

@@ -19,8 +19,12 @@ public final class DamagedFileException extends IOException {
     static void requireHeader(String name, byte[] expected, byte[] found)
             throws DamagedFileException {
         if (!Arrays.equals(expected, found)) {
-            throw new DamagedFileException(
-                    name, "is damaged, or in a format that this version cannot read");
+            throw unknownFormat(name);
         }
+    }
+
+    static DamagedFileException unknownFormat(String name) {
+        return new DamagedFileException(
+                name, "is damaged, or in a format that this version cannot read");
     }
 }

@@ -2,6 +2,7 @@ package io.trireme.deploy.archive;
 
 import io.trireme.deploy.encryption.PastKeys;
 import io.trireme.store.Bytes;
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.KeyRange;
 import io.trireme.store.KeyValue;
 import io.trireme.store.LeaseId;
@@ -361,6 +362,7 @@ final class Follower {
 
     /** Cuts blocks between revisions. Each has the time at which the next change was seen. */
     private void appendPending() throws IOException {
+        ClusterVersion version = store.clusterVersion();
         long after = written;
         int first = 0;
         long blockBytes = 0;
@@ -368,14 +370,14 @@ final class Follower {
             ArchivedChange next = pending.get(i);
             if (blockBytes >= BLOCK_BYTES && next.revision() > pending.get(i - 1).revision()) {
                 long last = pending.get(i - 1).revision();
-                files.append(after, last, next.change().time(), pending.subList(first, i));
+                files.append(after, last, next.change().time(), version, pending.subList(first, i));
                 after = last;
                 first = i;
                 blockBytes = 0;
             }
             blockBytes += sizeBytes(next);
         }
-        files.append(after, seen, seenAt, pending.subList(first, pending.size()));
+        files.append(after, seen, seenAt, version, pending.subList(first, pending.size()));
     }
 
     private static long sizeBytes(ArchivedChange archived) {

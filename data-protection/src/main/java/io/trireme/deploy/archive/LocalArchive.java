@@ -2,6 +2,7 @@ package io.trireme.deploy.archive;
 
 import io.trireme.api.io.Durable;
 import io.trireme.deploy.pki.PrivateFolder;
+import io.trireme.store.ClusterVersion;
 
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -39,6 +40,7 @@ final class LocalArchive {
     private FileOutputStream out;
     private ArchiveFile open;
     private Instant opened = Instant.EPOCH;
+    private ClusterVersion openVersion;
     private final Countdown syncPause = new Countdown(SYNC_INTERVAL);
 
     LocalArchive(Path directory, long sizeBytesMax) {
@@ -112,8 +114,15 @@ final class LocalArchive {
     /**
      * Appends the changes of the revisions above {@code after}, up to {@code last}. One thread at a
      * time.
+     *
+     * @param version the cluster's, read after the changes
      */
-    void append(long after, long last, Instant time, List<ArchivedChange> changes)
+    void append(
+            long after,
+            long last,
+            Instant time,
+            ClusterVersion version,
+            List<ArchivedChange> changes)
             throws IOException {
         ByteBuffer block = encoder.encode(after, last, time, changes);
         lock.lock();
@@ -122,21 +131,18 @@ final class LocalArchive {
             if (open != null
                     && (jumped
                             || open.last() != after
+                            || !openVersion.equals(version)
                             || open.sizeBytes() >= segmentBytes
                             || time.isAfter(opened.plus(SEGMENT_AGE)))) {
                 closeSegment();
             }
             if (open == null) {
-                open =
-                        new ArchiveFile(
-                                ArchiveFile.Kind.OPEN,
-                                after,
-                                after,
-                                time,
-                                SegmentReader.HEADER.sizeBytes());
+                byte[] header = SegmentReader.header(version);
+                open = new ArchiveFile(ArchiveFile.Kind.OPEN, after, after, time, header.length);
                 opened = time;
+                openVersion = version;
                 out = new FileOutputStream(path(open).toFile());
-                out.write(SegmentReader.HEADER.array());
+                out.write(header);
             }
             int start = block.arrayOffset();
             out.write(block.array(), start, block.limit());

@@ -1,6 +1,9 @@
 package io.trireme.deploy.archive;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.trireme.store.Bytes;
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.KeyRange;
 import io.trireme.store.KeyValue;
 import io.trireme.store.Revision;
@@ -13,17 +16,17 @@ import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
 /** A cursor over the blocks of a segment. One thread. */
 final class SegmentReader implements AutoCloseable {
-    static final Bytes HEADER = Bytes.utf8("trireme-archive-changes 1\n");
-
     private final RandomAccessFile in;
     private final ArchiveFile file;
     private long offset;
     private Block block;
+    private ClusterVersion version;
 
     /**
      * @param file how far to read; an open segment may have grown since
@@ -31,6 +34,15 @@ final class SegmentReader implements AutoCloseable {
     SegmentReader(Path path, ArchiveFile file) throws IOException {
         this.in = new RandomAccessFile(path.toFile(), "r");
         this.file = file;
+    }
+
+    /**
+     * The first line of a segment. It names the cluster version that the changes may need, so an
+     * older build rejects them even if it can read the full backup before them.
+     */
+    static byte[] header(ClusterVersion version) {
+        int format = version.compareTo(ClusterVersion.ARCHIVE) > 0 ? version.value() : 1;
+        return ("trireme-archive-changes " + format + "\n").getBytes(UTF_8);
     }
 
     /** Describes an open segment up to its last whole block; empty if it has none. */
@@ -65,15 +77,31 @@ final class SegmentReader implements AutoCloseable {
             return false;
         }
         if (block == null) {
-            DamagedFileException.requireHeader(
-                    file.name(), HEADER.array(), read(0, HEADER.sizeBytes()));
+            version = readVersion();
         }
-        offset += block == null ? HEADER.sizeBytes() : block.sizeBytes();
+        offset += block == null ? header(version).length : block.sizeBytes();
         block =
                 Block.parse(read(offset, Block.HEADER_BYTES))
                         .filter(next -> next.after() == position && next.last() > position)
                         .orElseThrow(() -> new DamagedFileException(file.name()));
         return true;
+    }
+
+    private ClusterVersion readVersion() throws IOException {
+        for (int value = ClusterVersion.ARCHIVE.value();
+                value <= ClusterVersion.CURRENT.value();
+                value++) {
+            var known = new ClusterVersion(value);
+            if (Arrays.equals(header(known), read(0, header(known).length))) {
+                return known;
+            }
+        }
+        throw DamagedFileException.unknownFormat(file.name());
+    }
+
+    /** The cluster version of the segment's changes; known after the first {@link #next}. */
+    ClusterVersion version() {
+        return version;
     }
 
     Block block() {

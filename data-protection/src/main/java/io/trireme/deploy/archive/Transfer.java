@@ -1,6 +1,7 @@
 package io.trireme.deploy.archive;
 
 import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.store.ClusterVersion;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -117,7 +118,6 @@ final class Transfer {
             throws IOException, InterruptedException {
         List<ArchiveFile> segments = own.segmentsAfter(end.last());
         var out = new ByteArrayOutputStream();
-        out.write(SegmentReader.HEADER.array());
         List<Block> blocks = readBlocks(segments, end.last(), out);
         Block last = blocks.getLast();
         var builtOn = new ArrayList<>(List.of(verified(end)));
@@ -148,10 +148,12 @@ final class Transfer {
                 .orElse(end);
     }
 
+    /** Writes a segment of the blocks after a revision, as far as they have one cluster version. */
     private List<Block> readBlocks(
             List<ArchiveFile> segments, long after, ByteArrayOutputStream out)
             throws IOException, InterruptedException {
         var blocks = new ArrayList<Block>();
+        ClusterVersion version = null;
         for (ArchiveFile segment : segments) {
             try (SegmentReader reader = parts.files().read(segment)) {
                 while (reader.next()) {
@@ -159,10 +161,12 @@ final class Transfer {
                     if (blocks.isEmpty()
                             ? block.last() > after
                             : block.after() == blocks.getLast().last()) {
-                        if (out.size() >= SEGMENT_BYTES
-                                || (!blocks.isEmpty()
-                                        && ClockJump.isJump(
-                                                blocks.getLast().time(), block.time()))) {
+                        if (blocks.isEmpty()) {
+                            version = reader.version();
+                            out.write(SegmentReader.header(version));
+                        } else if (out.size() >= SEGMENT_BYTES
+                                || !reader.version().equals(version)
+                                || ClockJump.isJump(blocks.getLast().time(), block.time())) {
                             return blocks;
                         }
                         out.write(reader.stored());

@@ -22,7 +22,8 @@
  * them.
  *
  * <p>A full backup is deleted before its segments, and the newest chain only by a purge. A
- * transaction is never split between blocks. Values stay as the store has them, so Secrets stay
+ * transaction is never split between blocks. A raise of the cluster version begins a new segment,
+ * whose first line names that version. Values stay as the store has them, so Secrets stay
  * encrypted.
  */
 package io.trireme.deploy.archive;

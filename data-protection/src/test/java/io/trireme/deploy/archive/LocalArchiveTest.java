@@ -9,6 +9,7 @@ import io.trireme.deploy.encryption.Rotations;
 import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.store.Backup;
 import io.trireme.store.Bytes;
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.KeyRange;
 import io.trireme.store.KeyValue;
 import io.trireme.store.Revision;
@@ -375,7 +376,12 @@ final class LocalArchiveTest {
                 List.of(
                         new ArchivedChange(
                                 new ChangeHistory.Change(key, revision, time, entry), 0));
-        files.append(files.catalog().lastRevision(), revision.value(), time, changes);
+        files.append(
+                files.catalog().lastRevision(),
+                revision.value(),
+                time,
+                ClusterVersion.ARCHIVE,
+                changes);
         try (var reader = files.read(files.catalog().findLastSegment().orElseThrow())) {
             var read = new ArrayList<ArchivedChange>();
             while (reader.next()) {

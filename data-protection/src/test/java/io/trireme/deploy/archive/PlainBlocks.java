@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.common.hash.Hashing;
 
 import io.trireme.store.Bytes;
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.KeyValue;
 import io.trireme.store.LeaseId;
 import io.trireme.store.Revision;
@@ -112,7 +113,8 @@ final class PlainBlocks {
         int checksumAt = Block.HEADER_BYTES - Integer.BYTES;
         header.putInt(
                 checksumAt, Hashing.crc32c().hashBytes(header.array(), 0, checksumAt).asInt());
-        return concat(SegmentReader.HEADER.array(), header.array(), parts.toByteArray());
+        return concat(
+                SegmentReader.header(ClusterVersion.ARCHIVE), header.array(), parts.toByteArray());
     }
 
     static byte[] deflate(byte[] plain) throws IOException {
