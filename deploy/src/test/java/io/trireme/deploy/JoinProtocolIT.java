@@ -85,6 +85,13 @@ final class JoinProtocolIT {
     }
 
     @Test
+    void workerLearnsTheRangesThatItsSubnetMustAvoid() throws Exception {
+        assertEquals(
+                Map.of("cluster-cidr", "10.64.0.0/10", "service-cidr", config.serviceCidr()),
+                stranger.check(create("--worker"), machine("new", "")).ranges());
+    }
+
+    @Test
     void serverTokenGetsTheSecretsAndOnlyTheClusterWideSettings() throws Exception {
         var token = create("--server");
         var setup = stranger.setup(token, machine("new", token.serverProof().orElseThrow()));

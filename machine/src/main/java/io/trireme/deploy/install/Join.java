@@ -233,6 +233,9 @@ public final class Join {
             }
             Preflight checks = machine.check(server, agent(server));
             RunningBuild.read().findJoinWarning(checked.build()).ifPresent(checks::warn);
+            if (!resuming) {
+                ServerSettings.findOverlap(spec, MachineAddress.subnet(spec.ip()), checked.ranges()).ifPresent(checks::fail);
+            }
             checks.checkSkew(sent, Instant.ofEpochMilli(checked.timeMillis()), received);
             if (spec.agent() && !checked.allowedDestination()) {
                 checks.warn(

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -92,7 +93,7 @@ final class ServerSettings {
         Stream<String> own =
                 Stream.concat(
                                 Stream.of(PrivateNetworks.widen(subnet)),
-                                settings.ranges("cluster-cidr"))
+                                ranges(settings.keys.get("cluster-cidr")))
                         .map(IpRange::toString);
         settings.keys.putIfAbsent(
                 "allowed-destinations",
@@ -132,17 +133,38 @@ final class ServerSettings {
     }
 
     private void requireOutside(String key, IpRange subnet) {
-        if (ranges(key)
-                .anyMatch(
-                        range -> range.holds(subnet.address()) || subnet.holds(range.address()))) {
+        if (overlaps(keys.get(key), subnet)) {
             throw new ConfigException(
                     "%s %s overlaps this machine's network %s; choose another range with --set %s=RANGE"
                             .formatted(key, keys.get(key), subnet, key));
         }
     }
 
-    private Stream<IpRange> ranges(String key) {
-        return Stream.of(String.valueOf(keys.get(key)).split(","))
+    /**
+     * Names the range of a running cluster that a new machine's subnet overlaps. Another plugin's
+     * pod range may do so.
+     *
+     * @param ranges by their settings' names
+     */
+    static Optional<String> findOverlap(
+            MachineSpec machine, IpRange subnet, Map<String, String> ranges) {
+        return Stream.of("service-cidr", "cluster-cidr")
+                .filter(key -> key.equals("service-cidr") || machine.runsPodNetwork())
+                .filter(key -> overlaps(ranges.get(key), subnet))
+                .findFirst()
+                .map(
+                        key ->
+                                "this machine's network %s overlaps the cluster's %s %s, which cannot be changed; move the machine to another subnet"
+                                        .formatted(subnet, key, ranges.get(key)));
+    }
+
+    private static boolean overlaps(Object setting, IpRange subnet) {
+        return ranges(setting)
+                .anyMatch(range -> range.holds(subnet.address()) || subnet.holds(range.address()));
+    }
+
+    private static Stream<IpRange> ranges(Object setting) {
+        return Stream.of(String.valueOf(setting).split(","))
                 .flatMap(text -> IpRange.find(text.strip()).stream());
     }
 

@@ -30,6 +30,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -113,6 +114,31 @@ final class MachineSetupTest {
                                 subnet,
                                 "id",
                                 pods));
+    }
+
+    @Test
+    void joiningMachineMustBeOutsideTheClustersRanges() {
+        var ranges =
+                Map.of("cluster-cidr", "10.244.0.0/16,fd00::/56", "service-cidr", "10.96.0.0/16");
+        var node = spec("10.244.7.5", Map.of(), "--max-pods=5");
+        var ownPlugin = spec("10.244.7.5", Map.of(), "--disable=network");
+        var pods = IpRange.find("10.244.7.0/24").orElseThrow();
+
+        assertEquals(
+                Optional.of(
+                        "this machine's network 10.244.7.0/24 overlaps the cluster's cluster-cidr 10.244.0.0/16,fd00::/56, which cannot be changed; move the machine to another subnet"),
+                ServerSettings.findOverlap(node, pods, ranges));
+        assertTrue(
+                ServerSettings.findOverlap(
+                                ownPlugin, IpRange.find("10.0.0.0/8").orElseThrow(), ranges)
+                        .orElseThrow()
+                        .contains("service-cidr"));
+        assertEquals(Optional.empty(), ServerSettings.findOverlap(ownPlugin, pods, ranges));
+        assertEquals(Optional.empty(), ServerSettings.findOverlap(node, pods, Map.of()));
+        assertEquals(
+                Optional.empty(),
+                ServerSettings.findOverlap(
+                        node, IpRange.find("10.245.0.0/24").orElseThrow(), ranges));
     }
 
     @Test

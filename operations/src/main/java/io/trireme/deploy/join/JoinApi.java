@@ -1,5 +1,6 @@
 package io.trireme.deploy.join;
 
+import java.util.Map;
 import static java.util.Objects.requireNonNull;
 
 import io.trireme.deploy.config.ClusterSettings;
@@ -54,16 +55,18 @@ public final class JoinApi {
      * @param allowedDestination whether the server may connect to the machine's kubelet
      * @param nodeExists whether a Node has the machine's name; older servers omit it
      * @param build the id of the server's build; empty from an older server or a checkout
+     * @param ranges the settings {@code cluster-cidr} and {@code service-cidr}; older servers omit them
      */
     public record Checked(
-            long timeMillis, boolean allowedDestination, Boolean nodeExists, String build) {
+            long timeMillis, boolean allowedDestination, Boolean nodeExists, String build, Map<String, String> ranges) {
         public Checked {
             nodeExists = Boolean.TRUE.equals(nodeExists);
             build = Objects.requireNonNullElse(build, "");
+ ranges = Objects.requireNonNullElse(ranges, Map.of());
         }
 
         public Checked(long timeMillis, boolean allowedDestination) {
-            this(timeMillis, allowedDestination, false, "");
+            this(timeMillis, allowedDestination, false, "", Map.of());
         }
     }
 

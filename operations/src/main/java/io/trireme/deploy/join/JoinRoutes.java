@@ -1,5 +1,7 @@
 package io.trireme.deploy.join;
 
+import com.google.common.collect.Maps;
+import java.util.Set;
 import io.fabric8.kubernetes.api.model.Node;
 import io.trireme.api.GroupResource;
 import io.trireme.api.names.IpAddress;
@@ -142,7 +144,8 @@ public final class JoinRoutes {
                 AllowedDestinations.of(config.outgoing().allowed())
                         .allowsKubelet(InetAddress.ofLiteral(address.canonical())),
                 existing.isPresent(),
-                RunningBuild.read().running());
+                RunningBuild.read().running(),
+ new TreeMap<>(Maps.filterKeys(config.backups().clusterSettings(), Set.of("cluster-cidr", "service-cidr")::contains)));
     }
 
     private ServerSetup setup(Machine machine, User user) throws IOException {
