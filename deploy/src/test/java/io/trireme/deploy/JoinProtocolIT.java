@@ -26,6 +26,8 @@ import io.trireme.deploy.join.JoinApi;
 import io.trireme.deploy.join.JoinClient;
 import io.trireme.deploy.join.JoinProof;
 import io.trireme.deploy.join.JoinToken;
+import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.deploy.pki.RecoveryKeys;
 import io.trireme.deploy.pki.SharedSecrets;
 import io.trireme.node.agent.AgentAccess;
 
@@ -41,6 +43,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -89,6 +92,25 @@ final class JoinProtocolIT {
         assertEquals(
                 Map.of("cluster-cidr", "10.64.0.0/10", "service-cidr", config.serviceCidr()),
                 stranger.check(create("--worker"), machine("new", "")).ranges());
+    }
+
+    @Test
+    void joiningServerGetsTheIntactRetiredRecoveryKeys(@TempDir Path pki) throws Exception {
+        var retired = RecoveryKey.generate();
+        Path file = RecoveryKeys.retiredFile(config.pkiDir(), retired.id());
+        retired.write(file);
+        Files.setLastModifiedTime(file, FileTime.fromMillis(5000));
+        Files.writeString(RecoveryKeys.retiredFile(config.pkiDir(), "0".repeat(16)), "damaged");
+        var token = create("--server");
+
+        for (var key :
+                stranger.setup(token, machine("new", token.serverProof().orElseThrow()))
+                        .retiredKeys()) {
+            key.write(pki);
+        }
+
+        assertEquals(RecoveryKeys.of(retired), RecoveryKeys.retired(pki));
+        assertEquals(5000, Files.getLastModifiedTime(pki.resolve(file.getFileName())).toMillis());
     }
 
     @Test

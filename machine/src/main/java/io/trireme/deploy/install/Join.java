@@ -9,6 +9,7 @@ import io.trireme.deploy.join.JoinApi;
 import io.trireme.deploy.join.JoinApi.ServerSetup;
 import io.trireme.deploy.join.JoinClient;
 import io.trireme.deploy.join.JoinToken;
+import io.trireme.deploy.pki.RetiredKey;
 import io.trireme.deploy.pki.SharedSecrets;
 import io.trireme.deploy.settings.CopyFiles;
 import io.trireme.deploy.settings.stored.ConfiguredFiles;
@@ -234,7 +235,8 @@ public final class Join {
             Preflight checks = machine.check(server, agent(server));
             RunningBuild.read().findJoinWarning(checked.build()).ifPresent(checks::warn);
             if (!resuming) {
-                ServerSettings.findOverlap(spec, MachineAddress.subnet(spec.ip()), checked.ranges()).ifPresent(checks::fail);
+                ServerSettings.findOverlap(spec, MachineAddress.subnet(spec.ip()), checked.ranges())
+                        .ifPresent(checks::fail);
             }
             checks.checkSkew(sent, Instant.ofEpochMilli(checked.timeMillis()), received);
             if (spec.agent() && !checked.allowedDestination()) {
@@ -274,6 +276,9 @@ public final class Join {
         MachineFiles files = machine.files();
         if (setup.isPresent()) {
             new SharedSecrets(setup.get().secrets()).write(files.pki());
+            for (RetiredKey key : setup.get().retiredKeys()) {
+                key.write(files.pki());
+            }
             setup.get().restoredFiles().orElse(ConfiguredFiles.NONE).write(files.pki());
             if (setup.get().clusterSettings().isPresent()) {
                 CopyFiles.seed(

@@ -1,14 +1,15 @@
 package io.trireme.deploy.join;
 
-import java.util.Map;
 import static java.util.Objects.requireNonNull;
 
 import io.trireme.deploy.config.ClusterSettings;
+import io.trireme.deploy.pki.RetiredKey;
 import io.trireme.deploy.settings.stored.ConfiguredFiles;
 
 import tools.jackson.databind.json.JsonMapper;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -55,14 +56,19 @@ public final class JoinApi {
      * @param allowedDestination whether the server may connect to the machine's kubelet
      * @param nodeExists whether a Node has the machine's name; older servers omit it
      * @param build the id of the server's build; empty from an older server or a checkout
-     * @param ranges the settings {@code cluster-cidr} and {@code service-cidr}; older servers omit them
+     * @param ranges the settings {@code cluster-cidr} and {@code service-cidr}; older servers omit
+     *     them
      */
     public record Checked(
-            long timeMillis, boolean allowedDestination, Boolean nodeExists, String build, Map<String, String> ranges) {
+            long timeMillis,
+            boolean allowedDestination,
+            Boolean nodeExists,
+            String build,
+            Map<String, String> ranges) {
         public Checked {
             nodeExists = Boolean.TRUE.equals(nodeExists);
             build = Objects.requireNonNullElse(build, "");
- ranges = Objects.requireNonNullElse(ranges, Map.of());
+            ranges = Objects.requireNonNullElse(ranges, Map.of());
         }
 
         public Checked(long timeMillis, boolean allowedDestination) {
@@ -77,6 +83,7 @@ public final class JoinApi {
      * @param members the Raft peer addresses by name
      * @param names the names and addresses that every API server's certificate has
      * @param restoredFiles the files of server.yaml that came from a backup
+     * @param retiredKeys the recovery keys of earlier backups; older servers omit them
      */
     public record ServerSetup(
             SortedMap<String, String> secrets,
@@ -85,14 +92,27 @@ public final class JoinApi {
             List<String> names,
             int apiPort,
             Optional<ClusterSettings> clusterSettings,
-            Optional<ConfiguredFiles> restoredFiles) {
+            Optional<ConfiguredFiles> restoredFiles,
+            List<RetiredKey> retiredKeys) {
+        public ServerSetup {
+            retiredKeys = Objects.requireNonNullElse(retiredKeys, List.of());
+        }
+
         public ServerSetup(
                 SortedMap<String, String> secrets,
                 SortedMap<String, String> settings,
                 SortedMap<String, String> members,
                 List<String> names,
                 int apiPort) {
-            this(secrets, settings, members, names, apiPort, Optional.empty(), Optional.empty());
+            this(
+                    secrets,
+                    settings,
+                    members,
+                    names,
+                    apiPort,
+                    Optional.empty(),
+                    Optional.empty(),
+                    List.of());
         }
 
         @Override

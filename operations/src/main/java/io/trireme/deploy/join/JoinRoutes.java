@@ -1,7 +1,7 @@
 package io.trireme.deploy.join;
 
 import com.google.common.collect.Maps;
-import java.util.Set;
+
 import io.fabric8.kubernetes.api.model.Node;
 import io.trireme.api.GroupResource;
 import io.trireme.api.names.IpAddress;
@@ -30,6 +30,7 @@ import io.trireme.deploy.config.SettingsCopy;
 import io.trireme.deploy.join.JoinApi.Checked;
 import io.trireme.deploy.join.JoinApi.Machine;
 import io.trireme.deploy.join.JoinApi.ServerSetup;
+import io.trireme.deploy.pki.RetiredKey;
 import io.trireme.deploy.pki.SharedSecrets;
 import io.trireme.deploy.settings.stored.ConfiguredFiles;
 import io.trireme.store.Store;
@@ -50,6 +51,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -145,7 +147,10 @@ public final class JoinRoutes {
                         .allowsKubelet(InetAddress.ofLiteral(address.canonical())),
                 existing.isPresent(),
                 RunningBuild.read().running(),
- new TreeMap<>(Maps.filterKeys(config.backups().clusterSettings(), Set.of("cluster-cidr", "service-cidr")::contains)));
+                new TreeMap<>(
+                        Maps.filterKeys(
+                                config.backups().clusterSettings(),
+                                Set.of("cluster-cidr", "service-cidr")::contains)));
     }
 
     private ServerSetup setup(Machine machine, User user) throws IOException {
@@ -198,7 +203,8 @@ public final class JoinRoutes {
                         .toList(),
                 config.apiAdvertise().port(),
                 SettingsCopy.find(config).map(SettingsCopy::settings),
-                Optional.of(ConfiguredFiles.readRestored(config)));
+                Optional.of(ConfiguredFiles.readRestored(config)),
+                RetiredKey.readAll(config.pkiDir()));
     }
 
     private void requireServerToken(User user, String presented) throws IOException {

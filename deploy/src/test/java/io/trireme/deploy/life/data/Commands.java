@@ -77,6 +77,9 @@ public record Commands(World world) {
                             new JoinApi.Machine(machine.name(), machine.address(), false, ""),
                             JoinApi.ServerSetup.class);
             new SharedSecrets(setup.secrets()).write(machine.pkiDir());
+            for (var key : setup.retiredKeys()) {
+                key.write(machine.pkiDir());
+            }
             setup.restoredFiles().orElseThrow().write(machine.pkiDir());
             ClusterPki.issueMachine(
                     machine.pkiDir(),
