@@ -178,6 +178,9 @@ launch() {
   while [ "$1" != -- ]; do java+=("$1"); shift; done
   shift
   local command=${1:-help}
+  # Java takes the encoding of paths and arguments from the locale. The C locale of cron and systemd has only ASCII,
+  # and a locale that is not installed, as after an ssh login, counts as C.
+  case $OSTYPE:${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in linux*:C | linux*:POSIX | linux*[Uu][Tt][Ff]*) export LC_ALL=C.UTF-8 ;; esac
   # glibc would keep up to eight arenas per core, each with free memory of its own.
   [ "$command" != agent ] || export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
   while IFS= read -r option; do options+=("$option"); done < <(jvm_options "$command" "$aot" "${2:-}")

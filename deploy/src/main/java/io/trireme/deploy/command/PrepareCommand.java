@@ -55,7 +55,7 @@ public final class PrepareCommand implements Callable<Integer> {
     private static final Duration KUBECONFIG_LIFETIME = Duration.ofDays(365);
 
     private enum Output {
-        SERVER("server.secrets", "for the servers; gives control of the cluster until it expires"),
+        SERVER("server.secrets", "for the servers; gives control of the cluster"),
         WORKER("worker.token", "for the workers"),
         KUBECONFIG("admin.kubeconfig", "for you; valid for a year");
 
