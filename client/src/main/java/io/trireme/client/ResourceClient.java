@@ -6,10 +6,13 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.trireme.client.json.ListReader;
 import io.trireme.client.json.ObjectCodec;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * The API verbs for one kind. Pass an empty namespace for cluster-scoped kinds and to list all
@@ -19,6 +22,9 @@ import java.util.TreeMap;
  * ApiUnreachableException} if it does not respond.
  */
 public final class ResourceClient<T extends HasMetadata> {
+    /** So many of the largest objects still fit into one response. */
+    private static final int PAGE_SIZE = 100;
+
     private final ApiClient client;
     private final ResourceType<T> type;
 
@@ -77,6 +83,22 @@ public final class ResourceClient<T extends HasMetadata> {
     public ObjectList<T> list(String namespace, ListOptions options) throws InterruptedException {
         String path = ResourceType.withQuery(type.collectionPath(namespace), options.query());
         return ListReader.read(client.send("GET", path), type.type());
+    }
+
+    /**
+     * Lists in pages, and keeps only what a function extracts of each object. Use it for a list
+     * that grows with the cluster.
+     */
+    public <R> List<R> extract(String namespace, ListOptions options, Function<T, Optional<R>> part)
+            throws InterruptedException {
+        var parts = new ArrayList<R>();
+        String next = "";
+        do {
+            ObjectList<T> page = list(namespace, options.withPage(PAGE_SIZE, next));
+            page.items().forEach(object -> part.apply(object).ifPresent(parts::add));
+            next = page.continueToken();
+        } while (!next.isEmpty());
+        return parts;
     }
 
     /**

@@ -87,8 +87,7 @@ public final class ClusterCheck {
             List<Lease> leases =
                     usesPeer
                             ? api.resource(Lease.class)
-                                    .list("kube-node-lease", ListOptions.labels(""))
-                                    .items()
+                                    .extract("kube-node-lease", ListOptions.ALL, Optional::of)
                             : List.of();
             return run(
                     api,
@@ -156,7 +155,17 @@ public final class ClusterCheck {
     }
 
     private static List<Node> realNodes(ApiClient api) throws InterruptedException {
-        return api.resource(Node.class).list("", ListOptions.labels("!trireme.io/hollow")).items();
+        return api.resource(Node.class)
+                .extract(
+                        "",
+                        ListOptions.labels("!trireme.io/hollow"),
+                        node -> {
+                            // These are most of a Node's size, and no check reads them.
+                            node.getMetadata().setManagedFields(List.of());
+                            Optional.ofNullable(node.getStatus())
+                                    .ifPresent(status -> status.setImages(List.of()));
+                            return Optional.of(node);
+                        });
     }
 
     /** Checks this machine's node with its own certificate. */

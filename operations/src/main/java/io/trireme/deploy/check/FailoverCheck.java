@@ -2,6 +2,7 @@ package io.trireme.deploy.check;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -22,9 +23,9 @@ import io.trireme.controllers.workload.PodClaims;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -45,7 +46,7 @@ public final class FailoverCheck {
         this.api = api;
     }
 
-    /** Lists pods only on the nodes that fence some. */
+    /** Lists pods only on the nodes that fence some, one node at a time. */
     public List<StrandedPod> strandedPods() throws InterruptedException {
         var declarations = new TreeMap<String, FenceDeclaration>();
         list(Lease.class, LEASES)
@@ -57,23 +58,22 @@ public final class FailoverCheck {
         if (declarations.isEmpty()) {
             return List.of();
         }
-        FailoverObstacles.Cluster cluster = read(declarations.keySet());
+        Storage storage = readStorage();
         var stranded = new ArrayList<StrandedPod>();
-        declarations.forEach(
-                (node, declaration) -> {
-                    for (Pod pod : cluster.podsOnNode().apply(node)) {
-                        if (declaration.pods().contains(pod.getMetadata().getUid())) {
-                            FailoverObstacles.find(pod, declaration, cluster)
-                                    .ifPresent(
-                                            reason ->
-                                                    stranded.add(
-                                                            new StrandedPod(
-                                                                    ObjectKey.of(pod),
-                                                                    node,
-                                                                    reason)));
-                        }
-                    }
-                });
+        for (var entry : declarations.entrySet()) {
+            String node = entry.getKey();
+            FailoverObstacles.Cluster cluster = read(node, storage);
+            for (Pod pod : cluster.podsOnNode().apply(node)) {
+                if (entry.getValue().pods().contains(pod.getMetadata().getUid())) {
+                    FailoverObstacles.find(pod, entry.getValue(), cluster)
+                            .ifPresent(
+                                    reason ->
+                                            stranded.add(
+                                                    new StrandedPod(
+                                                            ObjectKey.of(pod), node, reason)));
+                }
+            }
+        }
         return stranded;
     }
 
@@ -94,7 +94,7 @@ public final class FailoverCheck {
                         .find(LEASES, node)
                         .map(FenceDeclaration::of)
                         .orElse(FenceDeclaration.NONE);
-        return FailoverObstacles.find(pod, declaration, read(Set.of(node)));
+        return FailoverObstacles.find(pod, declaration, read(node, readStorage()));
     }
 
     VolumeProof proofOf(PersistentVolume volume) throws InterruptedException {
@@ -102,31 +102,61 @@ public final class FailoverCheck {
                 volume, drivers().andThen(driver -> driver.map(FencedVolumes::describe)));
     }
 
-    private FailoverObstacles.Cluster read(Set<String> nodeNames) throws InterruptedException {
-        var pods = new HashMap<String, List<Pod>>();
-        for (String node : nodeNames) {
-            pods.put(
-                    node,
-                    api.resource(Pod.class)
-                            .list("", new ListOptions("", "spec.nodeName=" + node, 0, ""))
-                            .items());
-        }
+    /**
+     * @param bound the volumes, by their claims
+     * @param nodes with only their names and labels
+     */
+    private record Storage(
+            Map<ObjectKey, PersistentVolume> bound,
+            Function<String, Optional<CSIDriver>> drivers,
+            List<Node> nodes) {}
+
+    private FailoverObstacles.Cluster read(String node, Storage storage)
+            throws InterruptedException {
+        List<Pod> pods =
+                api.resource(Pod.class)
+                        .extract(
+                                "",
+                                new ListOptions("", "spec.nodeName=" + node, 0, ""),
+                                Optional::of);
+        return new FailoverObstacles.Cluster(
+                pod ->
+                        PodClaims.of(pod).stream()
+                                .map(storage.bound()::get)
+                                .filter(Objects::nonNull),
+                storage.drivers(),
+                storage::nodes,
+                _ -> pods);
+    }
+
+    private Storage readStorage() throws InterruptedException {
         var volumes = new HashMap<String, PersistentVolume>();
         list(PersistentVolume.class, "")
                 .forEach(volume -> volumes.put(volume.getMetadata().getName(), volume));
         var bound = new HashMap<ObjectKey, PersistentVolume>();
-        list(PersistentVolumeClaim.class, "")
-                .forEach(
+        api.resource(PersistentVolumeClaim.class)
+                .extract(
+                        "",
+                        ListOptions.ALL,
                         claim ->
-                                bound.put(
-                                        ObjectKey.of(claim),
-                                        volumes.get(claim.getSpec().getVolumeName())));
-        List<Node> nodes = list(Node.class, "");
-        return new FailoverObstacles.Cluster(
-                pod -> PodClaims.of(pod).stream().map(bound::get).filter(Objects::nonNull),
-                drivers(),
-                () -> nodes,
-                pods::get);
+                                Optional.ofNullable(claim.getSpec().getVolumeName())
+                                        .map(volumes::get)
+                                        .map(volume -> Map.entry(ObjectKey.of(claim), volume)))
+                .forEach(entry -> bound.put(entry.getKey(), entry.getValue()));
+        List<Node> nodes =
+                api.resource(Node.class)
+                        .extract(
+                                "",
+                                ListOptions.ALL,
+                                node ->
+                                        Optional.of(
+                                                new NodeBuilder()
+                                                        .withNewMetadata()
+                                                        .withName(node.getMetadata().getName())
+                                                        .withLabels(node.getMetadata().getLabels())
+                                                        .endMetadata()
+                                                        .build()));
+        return new Storage(bound, drivers(), nodes);
     }
 
     private Function<String, Optional<CSIDriver>> drivers() throws InterruptedException {
@@ -137,6 +167,13 @@ public final class FailoverCheck {
 
     private <T extends HasMetadata> List<T> list(Class<T> type, String namespace)
             throws InterruptedException {
-        return api.resource(type).list(namespace, ListOptions.ALL).items();
+        return api.resource(type)
+                .extract(
+                        namespace,
+                        ListOptions.ALL,
+                        object -> {
+                            object.getMetadata().setManagedFields(List.of());
+                            return Optional.of(object);
+                        });
     }
 }

@@ -8,7 +8,9 @@ import io.trireme.deploy.admin.RejectedException;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The nodes of a run.
@@ -29,14 +31,15 @@ record NodeSelection(List<Node> checked, Optional<Node> peer) {
                 names.isEmpty()
                         ? nodes
                         : names.stream().distinct().map(name -> require(nodes, name)).toList();
-        Optional<Node> peer =
+        Map<String, Node> candidates =
                 nodes.stream()
                         .filter(node -> checked.size() == 1 && !checked.contains(node))
                         .filter(node -> NodeConditions.findAbnormal(node).isEmpty())
-                        .filter(node -> peers.contains(node.getMetadata().getName()))
-                        .min(
-                                Comparator.comparingInt(
-                                        node -> peers.indexOf(node.getMetadata().getName())));
+                        .collect(
+                                Collectors.toMap(
+                                        node -> node.getMetadata().getName(), node -> node));
+        Optional<Node> peer =
+                peers.stream().filter(candidates::containsKey).findFirst().map(candidates::get);
         return new NodeSelection(checked, peer);
     }
 

@@ -77,14 +77,25 @@ final class StorageClassCheck {
                                     storageClass,
                                     classes.isEmpty() ? "none" : String.join(", ", classes)));
         }
-        for (PersistentVolume volume :
-                api.resource(PersistentVolume.class).list("", ListOptions.ALL).items()) {
-            if (storageClass.equals(volume.getSpec().getStorageClassName())
-                    && volume.getSpec().getClaimRef() == null) {
-                throw new RejectedException(
-                        "the check could take and then release the unclaimed volume %s; reserve it with a claimRef first"
-                                .formatted(volume.getMetadata().getName()));
-            }
+        List<String> unclaimed =
+                api.resource(PersistentVolume.class)
+                        .extract(
+                                "",
+                                ListOptions.ALL,
+                                volume ->
+                                        Optional.of(volume.getMetadata().getName())
+                                                .filter(
+                                                        _ ->
+                                                                storageClass.equals(
+                                                                                volume.getSpec()
+                                                                                        .getStorageClassName())
+                                                                        && volume.getSpec()
+                                                                                        .getClaimRef()
+                                                                                == null));
+        if (!unclaimed.isEmpty()) {
+            throw new RejectedException(
+                    "the check could take and then release the unclaimed volume %s; reserve it with a claimRef first"
+                            .formatted(unclaimed.getFirst()));
         }
     }
 

@@ -129,18 +129,16 @@ public final class ClusterTokens {
     }
 
     public static List<Listed> list(ApiClient admin) throws InterruptedException {
-        return admin
-                .resource(Secret.class)
-                .list(NAMESPACE, new ListOptions("", "type=" + TYPE, 0, ""))
-                .items()
-                .stream()
-                .map(
+        return admin.resource(Secret.class)
+                .extract(
+                        NAMESPACE,
+                        new ListOptions("", "type=" + TYPE, 0, ""),
                         secret ->
-                                new Listed(
-                                        field(secret, "token-id"),
-                                        joins(secret),
-                                        field(secret, "expiration")))
-                .toList();
+                                Optional.of(
+                                        new Listed(
+                                                field(secret, "token-id"),
+                                                joins(secret),
+                                                field(secret, "expiration"))));
     }
 
     private static String joins(Secret secret) {

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
@@ -56,10 +57,9 @@ record PublishedKeys(ApiClient admin, ObjectReader objects) {
                 "cluster-info",
                 "kubeconfig",
                 text -> CA_DATA.matcher(text).replaceAll("$1" + encoded));
-        for (Secret secret : secrets(ACCOUNT_TOKEN)) {
-            if (!encoded.equals(secret.getData().get("ca.crt"))) {
-                patch(Secret.class, ObjectKey.of(secret), "ca.crt", encoded);
-            }
+        for (ObjectKey secret :
+                secrets(ACCOUNT_TOKEN, one -> !encoded.equals(one.getData().get("ca.crt")))) {
+            patch(Secret.class, secret, "ca.crt", encoded);
         }
     }
 
@@ -67,28 +67,37 @@ record PublishedKeys(ApiClient admin, ObjectReader objects) {
      * The token controller fills the Secrets again, which invalidates all copies of their tokens.
      */
     void reissueAccountTokens(String keyId) throws InterruptedException {
-        for (Secret secret : secrets(ACCOUNT_TOKEN)) {
-            String token = secret.getData().getOrDefault("token", "");
-            if (!token.isEmpty() && !keyIdOf(token).equals(keyId)) {
-                patch(Secret.class, ObjectKey.of(secret), "token", "");
-            }
+        Predicate<Secret> hasOldToken =
+                secret -> {
+                    String token = secret.getData().getOrDefault("token", "");
+                    return !token.isEmpty() && !keyIdOf(token).equals(keyId);
+                };
+        for (ObjectKey secret : secrets(ACCOUNT_TOKEN, hasOldToken)) {
+            patch(Secret.class, secret, "token", "");
         }
     }
 
     void revokeJoinTokens(Instant createdBefore) throws InterruptedException {
-        for (Secret secret : secrets(JOIN_TOKEN)) {
-            if (secret.getMetadata().getNamespace().equals("kube-system")
-                    && Instant.parse(secret.getMetadata().getCreationTimestamp())
-                            .isBefore(createdBefore)) {
-                boolean _ = admin.resource(Secret.class).delete(secret);
+        var client = admin.resource(Secret.class);
+        for (Secret secret : client.extract("kube-system", ofType(JOIN_TOKEN), Optional::of)) {
+            if (Instant.parse(secret.getMetadata().getCreationTimestamp())
+                    .isBefore(createdBefore)) {
+                boolean _ = client.delete(secret);
             }
         }
     }
 
-    private List<Secret> secrets(String type) throws InterruptedException {
+    private List<ObjectKey> secrets(String type, Predicate<Secret> selected)
+            throws InterruptedException {
         return admin.resource(Secret.class)
-                .list("", new ListOptions("", "type=" + type, 0, ""))
-                .items();
+                .extract(
+                        "",
+                        ofType(type),
+                        secret -> Optional.of(secret).filter(selected).map(ObjectKey::of));
+    }
+
+    private static ListOptions ofType(String type) {
+        return new ListOptions("", "type=" + type, 0, "");
     }
 
     private void change(String namespace, String name, String key, UnaryOperator<String> change)
