@@ -1,6 +1,7 @@
 package io.trireme.scheduler.core;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Taint;
@@ -114,7 +115,7 @@ final class NodeLossSimulation {
                     cache.putPod(evicted(pod));
                 }
             }
-            replaced.forEach(pod -> results.put(pod.key(), place(replacement(pod))));
+            replaced.forEach(pod -> results.put(pod.key(), place(pod)));
             return results;
         } finally {
             for (PodInfo pod : replaced) {
@@ -165,7 +166,8 @@ final class NodeLossSimulation {
                 .isPresent();
     }
 
-    private Result place(PodInfo pod) {
+    private Result place(PodInfo original) {
+        PodInfo pod = replacement(original);
         Framework framework = frameworks.get(pod.schedulerName());
         Filters filters = framework.filters();
         var state = new CycleState();
@@ -201,7 +203,17 @@ final class NodeLossSimulation {
             return new Result(Fate.UNSCHEDULABLE, "", reason);
         }
         String best = best(framework.scorers(), state, pod, feasible).name();
-        cache.putPod(pod.on(best));
+        // The cache gets the original's fields, or it would hold a copy of each pod of the node.
+        cache.putPod(
+                new PodInfo(
+                        original.pod(),
+                        pod.key(),
+                        best,
+                        pod.priority(),
+                        pod.requests(),
+                        pod.nonZeroRequests(),
+                        original.hostPorts(),
+                        original.affinityTerms()));
         return new Result(Fate.MOVES, best, "");
     }
 
@@ -237,10 +249,14 @@ final class NodeLossSimulation {
     }
 
     private PodInfo evicted(PodInfo pod) {
-        Pod copy = ObjectCodec.copy(pod.pod());
-        copy.getMetadata().setName(evictedKey(pod).name());
-        copy.getMetadata().setUid(pod.uid() + " evicted");
-        copy.getMetadata().setDeletionTimestamp("1970-01-01T00:00:00Z");
+        var metadata = new ObjectMeta();
+        metadata.setNamespace(pod.namespace());
+        metadata.setName(evictedKey(pod).name());
+        metadata.setUid(pod.uid() + " evicted");
+        metadata.setLabels(pod.labels());
+        metadata.setOwnerReferences(pod.pod().getMetadata().getOwnerReferences());
+        metadata.setDeletionTimestamp("1970-01-01T00:00:00Z");
+        var copy = new Pod("v1", "Pod", metadata, pod.spec(), pod.pod().getStatus());
         return PodInfo.of(copy).on(lost.name());
     }
 

@@ -9,6 +9,7 @@ import io.trireme.scheduler.framework.Evaluation.NodeResult;
 import io.trireme.scheduler.framework.PodInfo;
 import io.trireme.scheduler.framework.Status;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +18,9 @@ import java.util.function.Function;
 
 /** Summarizes all nodes of an evaluation, and details the most promising ones. */
 public final class Explainer {
+    /** A node's remedies quote the pod, so all nodes' could take its size many thousand times. */
+    private static final long DETAIL_CHARS_MAX = 4 << 20;
+
     private final PodInfo pod;
     private final Evaluation evaluation;
     private final Remedies remedies;
@@ -56,11 +60,21 @@ public final class Explainer {
                         .stream()
                         .toList(),
                 summary(),
-                evaluation.nodes().stream()
-                        .sorted(closestFirst)
-                        .limit(nodesMax)
-                        .map(this::detail)
-                        .toList());
+                details(evaluation.nodes().stream().sorted(closestFirst).limit(nodesMax).toList()));
+    }
+
+    /** Ends with the node whose remedies use up the budget. */
+    private List<NodeDetail> details(List<NodeResult> results) {
+        var details = new ArrayList<NodeDetail>();
+        for (long chars = 0; details.size() < results.size() && chars < DETAIL_CHARS_MAX; ) {
+            details.add(detail(results.get(details.size())));
+            chars +=
+                    details.getLast().rejections().stream()
+                            .flatMap(rejection -> rejection.remedies().stream())
+                            .mapToLong(String::length)
+                            .sum();
+        }
+        return details;
     }
 
     private static long reasonCount(NodeResult result) {

@@ -19,6 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Messages, arguments and the cases that {@link SchedulerPropertyTest} does not generate. */
 class PlacementPluginsTest {
@@ -253,5 +255,18 @@ class PlacementPluginsTest {
                                 IllegalArgumentException.class,
                                 () -> TestCore.withArguments(plugin, arguments))
                         .getMessage());
+    }
+
+    @Test
+    void rejectionNamesOnlyTheFirstOfManyMissingResources() throws InterruptedException {
+        String amounts =
+                IntStream.range(0, 2000)
+                        .mapToObj("example.com/r%04d: '1'"::formatted)
+                        .collect(Collectors.joining(", "));
+        scheduler.put(node("a", "z"));
+
+        String message = scheduler.schedule(pod("p", requests(amounts)));
+
+        assertEquals(16, message.split("Insufficient", -1).length - 1);
     }
 }

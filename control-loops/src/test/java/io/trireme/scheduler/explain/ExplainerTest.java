@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 final class ExplainerTest {
@@ -217,5 +219,25 @@ final class ExplainerTest {
                         new Reason("NodeResourcesFit", "Insufficient cpu", 3, 2),
                         new Reason("NodeResourcesFit", "Too many pods", 1, 0)),
                 explanation.summary());
+    }
+
+    @Test
+    void detailsOfALargePodEndAtTheirBudget() {
+        String values =
+                IntStream.range(0, 2000)
+                        .mapToObj("%050d"::formatted)
+                        .collect(Collectors.joining("x,", "", "x"));
+        String spec =
+                "affinity: {nodeAffinity: {%s: {nodeSelectorTerms: [{matchExpressions: [{key: rack, operator: In, values: [%s]}]}]}}}"
+                        .formatted(REQUIRED, values);
+        var nodes =
+                IntStream.range(0, 200)
+                        .mapToObj(i -> rejected(node("n" + i, "a"), "NodeAffinity", "no match"))
+                        .toArray(NodeResult[]::new);
+
+        Explanation explanation = explain(spec, Integer.MAX_VALUE, nodes);
+
+        assertEquals(41, explanation.nodes().size());
+        assertEquals(200, explanation.summary().getFirst().nodes());
     }
 }

@@ -40,7 +40,7 @@ public final class ExplanationText {
         }
         int omitted = explanation.nodeCount() - explanation.nodes().size();
         if (omitted > 0) {
-            sections.add("%d more not shown; --limit 0 shows all nodes.\n".formatted(omitted));
+            sections.add("%d more not shown; --limit 0 shows as many as fit.\n".formatted(omitted));
         }
         return String.join("\n", sections);
     }

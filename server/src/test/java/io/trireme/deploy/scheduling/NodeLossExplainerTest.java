@@ -238,6 +238,47 @@ final class NodeLossExplainerTest {
         }
     }
 
+    @Test
+    void slicesAreReadInOnePassForAllServices() throws InterruptedException {
+        Node node = addNode("a");
+        displaced.put("a", List.of(pod("web", Fate.MOVES, "b", false)));
+        for (int i = 0; i < 20; i++) {
+            objects.add("services", "{metadata: {name: s%d}}".formatted(i));
+            objects.add(
+                    "endpointslices",
+                    "{metadata: {labels: {kubernetes.io/service-name: s%d}}, endpoints: [{nodeName: a}]}"
+                            .formatted(i));
+        }
+
+        assertEquals(20, explainer.explain(node).services().size());
+        assertEquals(1, objects.passes.get("endpointslices"));
+    }
+
+    @Test
+    void surveyReadsTheNodesOnceForAllThatFenceAPod() throws InterruptedException {
+        addFencedPod();
+        objects.find(NodeLossExplainer.VOLUMES, "", "disk")
+                .orElseThrow()
+                .withObject("/spec")
+                .set(
+                        "nodeAffinity",
+                        tree(
+                                "{required: {nodeSelectorTerms: [{matchExpressions: [{key: zone, operator: Exists}]}]}}"));
+        for (int i = 0; i < 20; i++) {
+            var _ = addNode("n" + i);
+            objects.add(
+                    "leases",
+                    "{metadata: {name: n%d, annotations: {trireme.io/fence-renewal: never, trireme.io/fence-seconds: '15', trireme.io/fence-pods: u}}}"
+                            .formatted(i));
+        }
+
+        try (var survey = new FailoverSurvey((_, _) -> displaced.get("a"), objects)) {
+            var _ = survey.survey();
+        }
+
+        assertEquals(1, objects.passes.get("nodes"));
+    }
+
     private void assertStays(Node node, String reason) throws InterruptedException {
         NodeLoss.LostPod pod = explainer.explain(node).pods().getFirst();
         assertEquals("stays", pod.outcome());
@@ -290,6 +331,8 @@ final class NodeLossExplainerTest {
     private static final class StoredObjects implements ObjectReader {
         private final Map<String, List<ObjectNode>> byResource = new HashMap<>();
 
+        final Map<String, Integer> passes = new ConcurrentHashMap<>();
+
         ObjectNode add(String resource, String yaml) {
             ObjectNode object = tree(yaml);
             byResource.computeIfAbsent(resource, _ -> new ArrayList<>()).add(object);
@@ -298,12 +341,13 @@ final class NodeLossExplainerTest {
 
         @Override
         public Stream<ObjectNode> stream(GroupResource resource, String namespace) {
+            passes.merge(resource.resource(), 1, Integer::sum);
             return byResource.getOrDefault(resource.resource(), List.of()).stream();
         }
 
         @Override
         public Optional<ObjectNode> find(GroupResource resource, String namespace, String name) {
-            return stream(resource, namespace)
+            return byResource.getOrDefault(resource.resource(), List.of()).stream()
                     .filter(object -> object.at("/metadata/name").asString("").equals(name))
                     .findFirst();
         }

@@ -32,6 +32,9 @@ public final class NodeResourcesFit
                 Plugin.PreScore,
                 Plugin.Score,
                 Plugin.NodeLocal {
+    /** A pod can request thousands of resources, and each node's status is kept. */
+    private static final int REASONS_MAX = 16;
+
     private final Set<String> ignoredResources;
     private final Set<String> ignoredGroups;
     private final ScoringStrategy strategy;
@@ -96,7 +99,9 @@ public final class NodeResourcesFit
             return status;
         }
         var reasons = new ArrayList<>(status.reasons());
-        reasons.add("Insufficient " + name);
+        if (reasons.size() < REASONS_MAX) {
+            reasons.add("Insufficient " + name);
+        }
         boolean unresolvable =
                 wanted > total || status.code() == Status.Code.UNSCHEDULABLE_AND_UNRESOLVABLE;
         return new Status(
