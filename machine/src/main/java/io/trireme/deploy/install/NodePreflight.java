@@ -9,6 +9,7 @@ import io.trireme.node.kubelet.cgroup.PodCgroups;
 import io.trireme.node.linux.CommandException;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.network.CniDirectory;
+import io.trireme.node.network.SourceGuard;
 
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -59,6 +60,9 @@ final class NodePreflight {
             if (!isOnPath("iptables")) {
                 checks.warn("iptables is not on the PATH, so pods with a hostPort cannot start");
             }
+        }
+        if (agent.runs(AgentConfig.Part.NETWORK_POLICY) && isOnPath("nft")) {
+            checkBridgeFamily();
         }
         if (agent.runs(AgentConfig.Part.DNS)) {
             checkDnsPort(SPARE_DNS_PORT);
@@ -235,6 +239,10 @@ final class NodePreflight {
                             + e.getMessage()
                             + "; on RHEL: dnf install kernel-modules-extra-$(uname -r); on Debian: apt-get install kmod linux-image-$(uname -r)");
         }
+    }
+
+    void checkBridgeFamily() throws InterruptedException {
+        SourceGuard.findKernelProblem(commands).ifPresent(checks::fail);
     }
 
     private void checkFirewall(HostFirewall firewall) throws InterruptedException {

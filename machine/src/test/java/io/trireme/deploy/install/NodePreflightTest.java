@@ -86,6 +86,16 @@ final class NodePreflightTest {
     }
 
     @Test
+    void kernelWithoutTheBridgeFamilyFails() throws InterruptedException {
+        new NodePreflight(checks, new Commands(List.of("true"))).checkBridgeFamily();
+        checks.requirePassed();
+
+        new NodePreflight(checks, new Commands(List.of("false"))).checkBridgeFamily();
+
+        assertFailsWith("CONFIG_NF_TABLES_BRIDGE");
+    }
+
+    @Test
     void wireGuardNeedsTheAgentsOwnNetwork() {
         node.checkWireGuard(PodNetworkMode.WIREGUARD, Set.of(AgentConfig.Part.NETWORK));
 

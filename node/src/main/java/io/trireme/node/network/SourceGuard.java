@@ -3,11 +3,14 @@ package io.trireme.node.network;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.KernelMonitor;
+import io.trireme.node.linux.Nftables;
+import io.trireme.node.linux.Transaction;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -31,13 +34,31 @@ public final class SourceGuard implements NetworkGate, AutoCloseable {
                         commands, TABLE, SourceRules.PORTS, () -> SourceRules.of(cache.list()));
     }
 
+    /** The reason why this kernel rejects the rules, with the remedy. It changes nothing. */
+    public static Optional<String> findKernelProblem(Commands commands)
+            throws InterruptedException {
+        return new Nftables(commands)
+                .findError(Transaction.replace(TABLE, SourceRules.sample()))
+                .map(
+                        error ->
+                                "NetworkPolicies need nftables' bridge family, but "
+                                        + error.lines().findFirst().orElseThrow()
+                                        + "; boot a kernel with CONFIG_NF_TABLES_BRIDGE, or give the agent --disable=network-policy");
+    }
+
     /**
-     * Returns at once.
+     * Writes the rules in the background.
      *
      * @param marker a file that exists while the table may
+     * @throws IOException if the kernel rejects them. The node would be Ready and start no pod
      */
     public static SourceGuard open(
-            NetworkGate next, PodNetworkConfig config, Path marker, Commands commands) {
+            NetworkGate next, PodNetworkConfig config, Path marker, Commands commands)
+            throws IOException, InterruptedException {
+        Optional<String> problem = findKernelProblem(commands);
+        if (problem.isPresent()) {
+            throw new IOException(problem.get());
+        }
         var guard = new SourceGuard(next, new CniCache(config.cniCacheDirectory()), commands);
         guard.table.start(marker);
         return guard;

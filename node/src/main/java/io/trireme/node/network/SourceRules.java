@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -40,6 +41,14 @@ final class SourceRules {
             objects.add(new Element(PORTS, '"' + pod.device() + '"', "goto " + pod.device()));
         }
         return objects;
+    }
+
+    /** A table with every kind of rule. */
+    static Set<NftObject> sample() {
+        var addresses =
+                List.of(InetAddress.ofLiteral("192.0.2.1"), InetAddress.ofLiteral("2001:db8::1"));
+        var mac = Optional.of("02:00:00:00:00:01");
+        return of(List.of(new Attachment("", "", "veth0", mac, addresses, Optional.empty())));
     }
 
     private static List<String> rules(Attachment pod) {

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -26,6 +27,7 @@ import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Pods that use addresses which are not theirs. Each test first shows that the packets arrive
@@ -128,12 +130,23 @@ final class SourceGuardIT {
 
     @Test
     void podDoesNotStartIfTheRulesCannotBeWritten() throws Exception {
-        try (var guard = open(new Commands(List.of("false")))) {
+        var onlyDryRuns = List.of("sh", "-c", "test \"$1\" = --check");
+        try (var guard = open(new Commands(onlyDryRuns))) {
             report(guard, a);
 
             assertThrows(CommandException.class, () -> guard.mayStart("a", false));
             assertTrue(guard.mayStart("host-network", false));
         }
+    }
+
+    @Test
+    void agentDoesNotStartOnAKernelThatRejectsTheRules() throws Exception {
+        assertEquals(Optional.empty(), SourceGuard.findKernelProblem(node.namespace().commands()));
+        assertFalse(node.namespace().run("nft", "list", "tables").contains(SourceGuard.TABLE));
+
+        var thrown = assertThrows(IOException.class, () -> open(new Commands(List.of("false"))));
+
+        assertTrue(thrown.getMessage().contains("--disable=network-policy"), thrown.getMessage());
     }
 
     @Test
@@ -181,7 +194,7 @@ final class SourceGuardIT {
         return directory.resolve("marker");
     }
 
-    private SourceGuard open(Commands commands) {
+    private SourceGuard open(Commands commands) throws IOException, InterruptedException {
         var config = new PodNetworkConfig(directory, directory, cluster.cniCache(node));
         return SourceGuard.open(NetworkGate.OPEN, config, marker(), commands);
     }
@@ -191,7 +204,7 @@ final class SourceGuardIT {
         guard.update(object, List.of(pod.ipv4()), () -> {});
     }
 
-    private void bind() {
+    private void bind() throws IOException, InterruptedException {
         try (var _ = open(node.namespace().commands())) {
             eventually().until(() -> Files.exists(marker()));
         }
