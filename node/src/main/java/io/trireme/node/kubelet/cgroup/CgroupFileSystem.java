@@ -60,6 +60,8 @@ final class CgroupFileSystem {
             write(cpu, "cpu.cfs_quota_us", quota == 0 ? -1 : quota);
             Path directory = Files.createDirectories(mount.resolve("memory").resolve(cgroup));
             write(directory, "memory.limit_in_bytes", memory == 0 ? -1 : memory);
+            // Version 1 can limit swap only together with memory. New containers inherit this.
+            write(directory, "memory.swappiness", 0);
         }
     }
 

@@ -48,6 +48,15 @@ class PodCgroupsTest {
     }
 
     @Test
+    void version1KeepsAPodWithoutAMemoryLimitFromSwapping() throws Exception {
+        var cgroups = new PodCgroups(mount, ResourceLimits.of(4000, 0, 0), () -> false);
+
+        cgroups.apply(pod, ResourceLimits.of(0, 0, 0));
+
+        assertEquals("0", read("memory/kubepods/burstable/podu1/memory.swappiness"));
+    }
+
+    @Test
     void hugePagesAreLimitedIfVersion2HasTheController() throws Exception {
         Path controllers = Files.writeString(mount.resolve("cgroup.controllers"), "cpu memory");
         var cgroups = new PodCgroups(mount, ResourceLimits.of(4000, 0, 0), () -> false);
