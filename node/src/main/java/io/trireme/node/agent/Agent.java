@@ -146,6 +146,7 @@ public final class Agent implements AutoCloseable {
                                 directory.path("saved-state"),
                                 config.savedState(),
                                 config.nodeName(),
+                                clock,
                                 guardedClient()));
         ApiClient client = offline.client();
         var metrics = new MetricRegistry();

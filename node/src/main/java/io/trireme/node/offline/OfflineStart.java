@@ -8,6 +8,7 @@ import io.trireme.client.informer.SharedInformers;
 import io.trireme.node.AgentWatch;
 import io.trireme.node.linux.BootId;
 import io.trireme.node.task.Deadline;
+import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
 import io.trireme.node.task.Wakeup;
 
@@ -17,6 +18,8 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,6 +32,14 @@ public final class OfflineStart implements AutoCloseable {
 
     /** The next attempt then begins beside the silent one, whose late response still counts. */
     private static final Duration ATTEMPT_WAIT = Duration.ofSeconds(5);
+
+    /**
+     * After a longer downtime, the saved pods have probably been deleted or replaced. Time without
+     * a server does not count: the pods ran all along, and a reboot only continues them.
+     */
+    private static final Duration DOWNTIME_MAX = Duration.ofDays(3);
+
+    private static final Duration USE_RECORD_PERIOD = Duration.ofMinutes(10);
 
     /**
      * @param serverWait how long a rebooted node looks for a server before it uses the saved state
@@ -49,7 +60,12 @@ public final class OfflineStart implements AutoCloseable {
      * @param boot differs after each reboot
      */
     record Settings(
-            Path directory, SavedStateMode mode, String nodeName, String boot, Timing timing) {}
+            Path directory,
+            SavedStateMode mode,
+            String nodeName,
+            String boot,
+            InstantSource clock,
+            Timing timing) {}
 
     private final Settings settings;
     private final ApiClient servers;
@@ -67,10 +83,15 @@ public final class OfflineStart implements AutoCloseable {
 
     /** Returns at once. It first removes the files that the mode does not allow. */
     public static OfflineStart open(
-            Path directory, SavedStateMode mode, String nodeName, ApiClient servers)
+            Path directory,
+            SavedStateMode mode,
+            String nodeName,
+            InstantSource clock,
+            ApiClient servers)
             throws IOException {
         return open(
-                new Settings(directory, mode, nodeName, BootId.read(), Timing.DEFAULT), servers);
+                new Settings(directory, mode, nodeName, BootId.read(), clock, Timing.DEFAULT),
+                servers);
     }
 
     static OfflineStart open(Settings settings, ApiClient servers) throws IOException {
@@ -91,7 +112,18 @@ public final class OfflineStart implements AutoCloseable {
                 case NO_SECRETS -> files.retain(StateKey.CONFIDENTIAL::contains, Set.of());
                 case ALL -> {}
             }
-            return !files.isEmpty() && !files.hadContactIn(settings.boot());
+            if (files.isEmpty() || files.hadContactIn(settings.boot())) {
+                return false;
+            }
+            Instant oldest = settings.clock().instant().minus(DOWNTIME_MAX);
+            Optional<Instant> expired = files.findLastUse().filter(oldest::isAfter);
+            if (expired.isPresent()) {
+                log.atWarn()
+                        .addKeyValue("lastUse", expired.get())
+                        .log("the saved state has expired; pods wait for an API server");
+                files.retain(_ -> true, Set.of());
+            }
+            return expired.isEmpty();
         } catch (IOException e) {
             log.atError().setCause(e).log("cannot open the saved state; ignoring it");
             return false;
@@ -201,6 +233,14 @@ public final class OfflineStart implements AutoCloseable {
         var saver = new StateSaver(files, settings, wakeup, podSaver);
         saver.follow(informers);
         tasks.start("state-saver", saver::run);
+        tasks.start(
+                "state-use",
+                () -> PeriodicTask.repeat(this::recordUse, USE_RECORD_PERIOD, new Wakeup()));
+    }
+
+    private Duration recordUse() throws IOException {
+        files.recordUse(settings.clock().instant());
+        return USE_RECORD_PERIOD;
     }
 
     @Override

@@ -21,6 +21,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -42,6 +44,7 @@ final class StateFiles {
     private static final Logger log = LoggerFactory.getLogger(StateFiles.class);
     private static final int VERSION = 1;
     private static final String BOOT_FILE = "boot";
+    private static final String USE_FILE = "used";
     private static final FileAttribute<?> PRIVATE_DIRECTORY = mode("rwx------");
     private static final FileAttribute<?> PRIVATE_FILE = mode("rw-------");
 
@@ -66,6 +69,20 @@ final class StateFiles {
 
     void recordContactIn(String boot) throws IOException {
         replace(directory.resolve(BOOT_FILE), boot.getBytes(UTF_8));
+    }
+
+    /** The last time at which an agent ran. Empty if it is missing, as in 0.4.0, or damaged. */
+    Optional<Instant> findLastUse() throws IOException {
+        try {
+            byte[] text = Files.readAllBytes(directory.resolve(USE_FILE));
+            return Optional.of(Instant.parse(new String(text, UTF_8)));
+        } catch (NoSuchFileException | DateTimeParseException _) {
+            return Optional.empty();
+        }
+    }
+
+    void recordUse(Instant now) throws IOException {
+        replace(directory.resolve(USE_FILE), now.toString().getBytes(UTF_8));
     }
 
     /**

@@ -7,6 +7,7 @@
  * carry a {@link io.trireme.node.RestoredVersion} and are never saved again. A pod that must not
  * start has no file.
  *
- * <p>One thread saves, and one looks for a server until the first responds.
+ * <p>One thread saves, one records that the agent still runs, and one looks for a server until the
+ * first responds.
  */
 package io.trireme.node.offline;

@@ -42,12 +42,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +77,7 @@ final class OfflineStartTest {
     private final AtomicBoolean nextProbeFails = new AtomicBoolean();
     private final AtomicBoolean nextProbeHangs = new AtomicBoolean();
     private volatile List<Pod> running = List.of();
+    private volatile Instant now = Instant.parse("2030-01-01T00:00:00Z");
     private OfflineStart start;
     private SharedInformers informers;
     private ApiClient client;
@@ -126,7 +130,7 @@ final class OfflineStartTest {
         var timing = new OfflineStart.Timing(Duration.ZERO, SHORT, SHORT, SHORT);
         start =
                 OfflineStart.open(
-                        new OfflineStart.Settings(directory, mode, "n1", boot, timing),
+                        new OfflineStart.Settings(directory, mode, "n1", boot, () -> now, timing),
                         new ApiClient(new Network()));
         client = start.client();
         informers = new SharedInformers(client, new Random(1), new MetricRegistry());
@@ -201,6 +205,45 @@ final class OfflineStartTest {
         assertThrows(
                 ApiUnreachableException.class,
                 () -> client.resource(Service.class).list("", ListOptions.ALL));
+    }
+
+    @Test
+    void stateOfANodeThatWasOffForOverThreeDaysExpiresForGood() throws Exception {
+        saveFirstBoot(SavedStateMode.NO_SECRETS);
+        awaitUseRecorded();
+        stopAgent();
+        now = now.plus(Duration.ofHours(73));
+        status = 0;
+
+        for (String boot : List.of("second", "third")) {
+            startAgent(boot, SavedStateMode.NO_SECRETS);
+            awaitUseRecorded();
+
+            assertThrows(
+                    ApiUnreachableException.class,
+                    () -> client.resource(Service.class).list("", ListOptions.ALL));
+        }
+        assertFalse(isSaved(StateKey.ofPod(web)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {71, -100_000})
+    void stateOutlastsALongOutageOfTheServersAndAClockThatIsBehind(int hoursBetweenBoots)
+            throws Exception {
+        saveFirstBoot(SavedStateMode.NO_SECRETS);
+        for (int boot = 0; boot < 3; boot++) {
+            awaitUseRecorded();
+            stopAgent();
+            now = now.plus(Duration.ofHours(hoursBetweenBoots));
+
+            rebootOffline(SavedStateMode.NO_SECRETS);
+
+            assertEquals(List.of("web"), podNames());
+        }
+    }
+
+    private void awaitUseRecorded() {
+        eventually().until(new StateFiles(directory)::findLastUse, Optional.of(now)::equals);
     }
 
     @Test
