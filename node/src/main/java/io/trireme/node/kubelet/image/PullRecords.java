@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public final class PullRecords {
     private static final Logger log = LoggerFactory.getLogger(PullRecords.class);
+    private static final Duration SYNC_PERIOD = Duration.ofSeconds(30);
 
     /** A call that may add an image to the runtime. */
     @FunctionalInterface
@@ -50,7 +52,7 @@ public final class PullRecords {
     private byte[] saved = new byte[0];
 
     /**
-     * @param ranPods whether an earlier agent ran pods here, whose pulls a missing file conceals
+     * @param ranPods whether an earlier agent ran pods here, whose pulls the file may lack
      */
     public PullRecords(Path kubeletDirectory, ContainerRuntime runtime, boolean ranPods) {
         this.file = kubeletDirectory.resolve("image-pulls.json");
@@ -63,6 +65,21 @@ public final class PullRecords {
         lock.lockInterruptibly();
         try {
             return grants().admits(image, grants);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Records the images that an operator has preloaded, so that they stay open after a restart.
+     * Returns the time until the next call.
+     */
+    public Duration sync() throws InterruptedException {
+        lock.lockInterruptibly();
+        try {
+            settle();
+            saveOrLog();
+            return SYNC_PERIOD;
         } finally {
             lock.unlock();
         }
@@ -112,16 +129,12 @@ public final class PullRecords {
     }
 
     private void end() throws InterruptedException {
-        lock.lockInterruptibly();
         try {
-            settle();
-            saveOrLog();
+            var _ = sync();
         } catch (CriException e) {
             log.atInfo()
                     .addKeyValue("reason", e.getMessage())
-                    .log("cannot list images after a pull; the next pull will record its result");
-        } finally {
-            lock.unlock();
+                    .log("cannot list images after a pull; the next sync will record its result");
         }
     }
 
@@ -134,37 +147,44 @@ public final class PullRecords {
     private ImageGrants grants() throws InterruptedException {
         if (loaded.isEmpty()) {
             ImageGrants grants = read();
-            grants.settle(runtime.images(), List.of());
+            List<Cri.Image> images = runtime.images();
+            if (ranPods) {
+                addUnrecordedPulls(grants, images);
+            }
+            grants.settle(images, List.of());
             loaded = Optional.of(grants);
             saveOrLog();
         }
         return loaded.get();
     }
 
-    private ImageGrants read() throws InterruptedException {
+    private ImageGrants read() {
         try {
             saved = Files.readAllBytes(file);
             return ObjectCodec.read(saved, ImageGrants.class);
         } catch (NoSuchFileException _) {
-            return ranPods ? rebuild() : ImageGrants.empty();
+            return ImageGrants.empty();
         } catch (IOException | MalformedObjectException e) {
             log.atWarn()
                     .addKeyValue("file", file)
                     .setCause(e)
                     .log("rebuilding the record of image pulls");
-            return rebuild();
+            return ImageGrants.empty();
         }
     }
 
     /**
-     * Leaves each pulled image to the namespaces that have a container of it. A pull leaves a
-     * repository digest, and an import does not.
+     * Leaves each pulled image without a record to the namespaces that have a container of it. The
+     * agent of 0.4.0 may have pulled it with a pod's Secret, also during a rollback. A pull leaves
+     * a repository digest, and an import does not.
      */
-    private ImageGrants rebuild() throws InterruptedException {
-        var grants = ImageGrants.empty();
+    private void addUnrecordedPulls(ImageGrants grants, List<Cri.Image> images)
+            throws InterruptedException {
         List<Cri.Container> containers = runtime.containers(Map.of());
-        for (Cri.Image image : runtime.images()) {
-            if (image.getRepoDigestsCount() > 0 && !image.getPinned()) {
+        for (Cri.Image image : images) {
+            if (!grants.images().containsKey(image.getId())
+                    && image.getRepoDigestsCount() > 0
+                    && !image.getPinned()) {
                 grants.add(
                         image.getId(),
                         containers.stream()
@@ -174,7 +194,6 @@ public final class PullRecords {
                                 .toList());
             }
         }
-        return grants;
     }
 
     /** A file that is out of date admits fewer pods, so a full disk need not stop a start. */

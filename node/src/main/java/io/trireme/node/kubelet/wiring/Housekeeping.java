@@ -96,6 +96,7 @@ final class Housekeeping implements EvictionManager.Host, NodeEvents, AutoClosea
     void start() {
         var eviction = new EvictionManager(policy.eviction(), context, workers.control(), this);
         repeat("eviction", eviction::check);
+        repeat("pull-records", workers.pullRecords()::sync);
         archives.ifPresent(present -> repeat("image-archives", present::sync));
         registries.ifPresent(present -> repeat("registry-hosts", present::sync));
         if (policy.imageGc().highPercent() < 100 || policy.imageGc().maximumAge().isPositive()) {

@@ -327,6 +327,35 @@ final class PrivateImagesTest {
     }
 
     @Test
+    void imageThatWasPulledDuringARollbackStaysWithTheNamespacesThatRunIt() throws Exception {
+        var _ = puller.records().sync();
+        assertTrue(Files.exists(root.resolve("image-pulls.json")));
+        images.add(PULLED);
+        containers.add(
+                Cri.Container.newBuilder()
+                        .setImageRef(ID)
+                        .putLabels(RuntimeLabels.POD_NAMESPACE, "shop")
+                        .build());
+
+        puller = startAgent(true);
+
+        assertFalse(mayUse(stranger));
+        assertTrue(mayUse(podWithoutSecret("shop")));
+    }
+
+    @Test
+    void imageThatIsPreloadedBesideTheAgentStaysOpenAfterARestart() throws Exception {
+        puller = startAgent(true);
+        var _ = puller.records().sync();
+        images.add(PULLED);
+        var _ = puller.records().sync();
+
+        puller = startAgent(true);
+
+        assertTrue(mayUse(stranger));
+    }
+
+    @Test
     void imageThatWasImportedBeforeThereWereRecordsIsOpen() throws Exception {
         images.add(IMPORTED);
         puller = startAgent(true);
