@@ -69,6 +69,7 @@ public final class AdmissionChain {
                         new CertificatePolicy(authorizer),
                         new DeviceAdminAccess(live),
                         new ClaimStatusAccess(authorizer),
+                        new ExternalIpAccess(authorizer, reader),
                         new PodResize(reader, live)),
                 reviewers);
     }
