@@ -12,6 +12,7 @@ import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.IpPrefix;
 import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.Nftables;
+import io.trireme.node.linux.OwnedTable;
 
 import java.io.IOException;
 import java.net.InetAddress;

@@ -9,6 +9,7 @@ import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.NftObject;
 import io.trireme.node.linux.Nftables;
+import io.trireme.node.linux.OwnedTable;
 import io.trireme.node.linux.SyncedTable;
 import io.trireme.node.linux.Transaction;
 import io.trireme.node.network.DnsGate;
@@ -53,6 +54,7 @@ public final class PolicyEnforcer implements NetworkGate, DnsGate, AutoCloseable
     private final Commands commands;
     private final Duration checkInterval;
     private final PolicyCaches caches;
+    private final OwnedTable flushGuard;
     private final Wakeup wakeup = new Wakeup();
     private final AtomicBoolean checkRequested = new AtomicBoolean();
     private final RestartingThread thread = new RestartingThread("network-policy", this::run);
@@ -99,6 +101,7 @@ public final class PolicyEnforcer implements NetworkGate, DnsGate, AutoCloseable
         this.commands = commands;
         this.checkInterval = checkInterval;
         this.caches = new PolicyCaches(context);
+        this.flushGuard = new OwnedTable(new Nftables(commands), PolicyPlan.TABLE + "-guard");
     }
 
     /**
@@ -195,6 +198,7 @@ public final class PolicyEnforcer implements NetworkGate, DnsGate, AutoCloseable
         thread.interrupt();
         try {
             thread.join();
+            flushGuard.remove();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
@@ -274,7 +278,14 @@ public final class PolicyEnforcer implements NetworkGate, DnsGate, AutoCloseable
         if (filtering && reported.stream().anyMatch(sandbox -> !sandbox.inTable)) {
             table.check();
         }
-        table.apply(plan);
+        // The guard drops whatever the table has not seen, so the table comes first and goes last.
+        if (filtering) {
+            table.apply(plan);
+            flushGuard.sync(PolicyPlan.FLUSH_GUARD);
+        } else {
+            flushGuard.remove();
+            table.apply(plan);
+        }
         reported.forEach(sandbox -> sandbox.inTable = filtering);
         State previous = state;
         state = filtering ? State.FILTERING : State.NO_TABLE;

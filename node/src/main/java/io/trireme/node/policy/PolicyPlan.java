@@ -38,6 +38,29 @@ final class PolicyPlan {
     /** A set that the base chains use. */
     static final String BASE_SET = "hairpin4";
 
+    /** The bit of a packet's mark which shows that the table has seen the packet. */
+    private static final String CHECKED = "0x10000000";
+
+    /**
+     * The content of a second table, which no flush removes. While the first is missing, it drops
+     * the pods' new connections. It comes after the first table's chains.
+     */
+    static final String FLUSH_GUARD =
+            """
+            chain unchecked {
+              type filter hook forward priority -3;
+              meta mark & $checked != 0 meta mark set meta mark ^ $checked accept
+              ct state established tcp flags & (syn | ack) != syn accept
+              ct state established ct direction reply accept
+              ct state related accept
+              icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } ip6 hoplimit 255 accept
+              iifname "$bridge" drop
+              oifname "$bridge" drop
+            }
+            """
+                    .replace("$checked", CHECKED)
+                    .replace("$bridge", PodNetwork.BRIDGE);
+
     private static final String DNS_RESTRICTED = "dns-restricted";
 
     private final Set<NftObject> objects = new LinkedHashSet<>();
@@ -146,6 +169,9 @@ final class PolicyPlan {
     private void addBaseChain(Direction direction, Optional<DnsAccess> clusterDns) {
         boolean ingress = direction == Direction.INGRESS;
         var rules = new ArrayList<String>();
+        if (ingress) {
+            rules.add("meta mark set meta mark | " + CHECKED);
+        }
         rules.add(
                 "%s != \"%s\" accept"
                         .formatted(ingress ? "oifname" : "iifname", PodNetwork.BRIDGE));

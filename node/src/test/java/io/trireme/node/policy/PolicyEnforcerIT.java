@@ -34,6 +34,7 @@ import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -249,16 +250,20 @@ final class PolicyEnforcerIT {
     }
 
     @Test
-    void flushIsRepairedWithoutThePeriodicCheck() throws Exception {
-        var denied = new Probe(b, a, a.ipv4(), false, 8080);
-        create(policy("deny", app("a")));
-        eventually().until(() -> !denied.succeeds() && Files.exists(marker(1)));
-        try (var kernel = cluster.node(1).monitor()) {
-            first.watch(kernel);
+    void flushStopsNewConnectionsUntilItIsRepairedWithoutThePeriodicCheck() throws Exception {
+        var denied = new Probe(c, d, d.ipv4(), false, 8080);
+        var allowed = new Probe(d, c, c.ipv4(), false, 8080);
+        create(policy("deny", app("d")));
+        eventually().until(() -> !denied.succeeds() && Files.exists(marker(3)));
+        try (var kernel = cluster.node(3).monitor();
+                Socket open = d.connect(c.ipv4(), 8080, TestHost.LONG)) {
+            cluster.node(3).namespace().run("nft", "flush", "ruleset");
 
-            cluster.node(1).namespace().run("nft", "flush", "table", PolicyPlan.TABLE);
-
-            eventually().until(() -> !denied.succeeds());
+            assertFalse(denied.succeeds());
+            assertEquals("c", TestHost.exchange(open, "").server());
+            third.watch(kernel);
+            eventually().until(allowed::succeeds);
+            assertFalse(denied.succeeds());
         }
     }
 

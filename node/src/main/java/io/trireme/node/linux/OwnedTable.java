@@ -1,7 +1,4 @@
-package io.trireme.node.network;
-
-import io.trireme.node.linux.CommandException;
-import io.trireme.node.linux.Nftables;
+package io.trireme.node.linux;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,7 +9,7 @@ import java.util.Optional;
  * An nftables table that no other program can remove, and that ends with the agent. Old kernels
  * have no such tables, so a failure is only logged. For one thread.
  */
-final class OwnedTable {
+public final class OwnedTable {
     private static final Logger log = LoggerFactory.getLogger(OwnedTable.class);
 
     private final Nftables nftables;
@@ -20,23 +17,21 @@ final class OwnedTable {
     private Optional<Process> owner = Optional.empty();
     private String attempted = "";
 
-    OwnedTable(Nftables nftables, String table) {
+    public OwnedTable(Nftables nftables, String table) {
         this.nftables = nftables;
         this.table = table;
     }
 
     /** A change is not atomic. A failure may be slow, so only the next change retries it. */
-    void sync(String body) throws InterruptedException {
+    public void sync(String body) throws InterruptedException {
         if (body.equals(attempted) && owner.map(Process::isAlive).orElse(true)) {
             return;
         }
-        attempted = body;
         remove();
+        attempted = body;
         try {
             owner = Optional.of(nftables.createOwned(table, body));
-
         } catch (CommandException e) {
-
             log.atWarn()
                     .addKeyValue("table", table)
                     .addKeyValue("cause", e.getMessage())
@@ -44,7 +39,8 @@ final class OwnedTable {
         }
     }
 
-    void remove() throws InterruptedException {
+    public void remove() throws InterruptedException {
+        attempted = "";
         if (owner.isPresent()) {
             owner.get().destroyForcibly().waitFor();
             owner = Optional.empty();
