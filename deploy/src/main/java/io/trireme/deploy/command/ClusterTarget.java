@@ -240,7 +240,10 @@ final class ClusterTarget {
     /** The namespace to use if the command names none. */
     String namespace() {
         choose();
-        return named.flatMap(file -> file.context().findNamespace()).orElse("default");
+        // KUBECONFIG may have selected a cluster's files, and its context still counts.
+        return named.or(() -> isNamed() ? Optional.empty() : defaults.findVariableContext())
+                .flatMap(file -> file.context().findNamespace())
+                .orElse("default");
     }
 
     /** The cluster's one address, for a command that stays with the server that it reaches. */

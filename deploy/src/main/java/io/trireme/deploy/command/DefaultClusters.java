@@ -72,7 +72,7 @@ record DefaultClusters(Path local, MachineFiles machine, Map<String, String> env
                     cluster instanceof OwnCluster.Local(var started)
                             ? started.kubeconfig()
                             : machine.adminKubeconfig();
-            if (file.equals(its) && !hasAnotherCa(file, cluster)) {
+            if (file.equals(its) && !hasAnotherCa(cluster)) {
                 return Optional.of(cluster);
             }
         }
@@ -80,12 +80,23 @@ record DefaultClusters(Path local, MachineFiles machine, Map<String, String> env
     }
 
     /** Other programs add their contexts to the file of {@code KUBECONFIG}, and select them. */
-    private static boolean hasAnotherCa(Path file, OwnCluster cluster) throws IOException {
-        if (!Files.isReadable(file) || Files.size(file) == 0 || !Files.isReadable(cluster.ca())) {
-            return false;
-        }
-        var current = NamedKubeconfig.read(List.of(file), Optional.empty());
-        return current.cas().isEmpty() || !current.trusts(cluster.ca());
+    private boolean hasAnotherCa(OwnCluster cluster) throws IOException {
+        Optional<NamedKubeconfig> current =
+                Files.isReadable(cluster.ca()) ? findVariableContext() : Optional.empty();
+        return current.isPresent()
+                && (current.get().cas().isEmpty() || !current.get().trusts(cluster.ca()));
+    }
+
+    /** The current context of {@code KUBECONFIG}, if that names a readable file with content. */
+    Optional<NamedKubeconfig> findVariableContext() {
+        return Optional.of(kubeconfigs())
+                .filter(_ -> hasKubeconfigVariable())
+                .filter(files -> files.stream().anyMatch(DefaultClusters::hasContent))
+                .map(files -> NamedKubeconfig.read(files, Optional.empty()));
+    }
+
+    private static boolean hasContent(Path file) {
+        return Files.isReadable(file) && file.toFile().length() > 0;
     }
 
     static OwnCluster.Local localIn(Path directory) throws IOException {

@@ -224,6 +224,17 @@ final class ClusterTargetTest {
         }
     }
 
+    @Test
+    void ownKubeconfigInTheVariableGivesItsNamespace() throws IOException {
+        LocalCluster c = LocalCluster.forThisProcess(root.resolve("c"), 1);
+        String text = Files.readString(c.kubeconfig());
+        write("c/kubeconfig", text.replaceFirst("(?m)^( +)user: .*", "$0\n$1namespace: shop"));
+
+        assertEquals("shop", target("c", "-", "", "--kubeconfig @/c/kubeconfig").namespace());
+        assertEquals("shop", target("c", "-", "@/c/kubeconfig", "").namespace());
+        assertEquals("default", target("c", "-", "@/c/kubeconfig", "--dir @/c").namespace());
+    }
+
     private ClusterTarget target(String local, String machine, String variable, String flags) {
         var environment =
                 Map.of(
