@@ -126,6 +126,41 @@ final class RecoverIT {
         }
     }
 
+    @Test
+    void serverThatIsBehindTheOffSiteArchiveRecoversOnlyIfTheLossIsAllowed() throws IOException {
+        try (var members = LocalMembers.of(directory, 1)) {
+            RatisStore store = members.open(SURVIVOR);
+            write(store, "kept");
+            String claim =
+                    "{\"clusterId\":\"%s\",\"directory\":\"trireme-own\"}"
+                            .formatted(config().clusterId());
+            long last =
+                    store.commit(
+                                    Transaction.put(
+                                            Bytes.utf8("/trireme/archive/uploader"),
+                                            Bytes.utf8(claim)))
+                            .revision()
+                            .value();
+            members.close(SURVIVOR);
+            Path offSite = directory.resolve("off-site");
+            String before = Files.readString(file()) + "archive-url: " + offSite + "\n";
+            Files.writeString(file(), before);
+            command.assertSaid(78, "cannot tell whether the off-site archive", recover("--yes"));
+
+            String full = "full-%1$019d-%1$019d-20300102T030405.000Z.sealed".formatted(last + 1);
+            Files.createFile(Files.createDirectories(offSite.resolve("trireme-own")).resolve(full));
+            command.assertSaid(
+                    78,
+                    "up to revision %d of 2030-01-02T03:04:05Z, and this server only up to revision %d"
+                            .formatted(last + 1, last),
+                    recover("--yes"));
+            assertEquals(before, Files.readString(file()));
+
+            assertEquals(0, command.run(recover("--yes", "--allow-loss")), command.err::toString);
+            requireValue(members.open(SURVIVOR), "kept");
+        }
+    }
+
     /**
      * @param stage how far the interrupted run got: 0 built the new store, 1 wrote the
      *     configuration, 2 moved a part of the old store, and 3 a part of the new one
@@ -205,7 +240,7 @@ final class RecoverIT {
         ConfigText text = RecoveredConfig.alone(ConfigText.read(file()), config(), "next");
         var replacement = new StoreReplacement(text.load());
         try (var survivor = SurvivingMember.open(data)) {
-            replacement.prepare(survivor, 1000, Instant.EPOCH);
+            replacement.prepare(survivor, 1000, Instant.EPOCH, _ -> {});
         }
         Path built;
         try (var work = Files.list(data.resolve("recovering"))) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.timeline.Relation;
 import io.trireme.deploy.config.ArchiveUrl;
+import io.trireme.store.Bytes;
 import io.trireme.store.Consistency;
 import io.trireme.store.KeyValue;
 import io.trireme.store.LeaseId;
@@ -40,6 +41,8 @@ import java.util.UUID;
  */
 record UploaderClaim(String clusterId, String directory, Optional<Origin> origin, Revision token) {
     private static final Logger log = LoggerFactory.getLogger(UploaderClaim.class);
+
+    static final Bytes KEY = Bytes.utf8(StoreKey.PREFIX.toUtf8() + "uploader");
 
     private static final String DIRECTORY = "trireme-[\\w-]+";
     private static final DateTimeFormatter TIME =
@@ -146,7 +149,7 @@ record UploaderClaim(String clusterId, String directory, Optional<Origin> origin
                 .map(revision -> new UploaderClaim(clusterId, directory, origin, revision));
     }
 
-    private static Optional<UploaderClaim> parse(KeyValue entry) {
+    static Optional<UploaderClaim> parse(KeyValue entry) {
         try {
             JsonNode value = JsonMapper.shared().readTree(entry.value().array());
             return Optional.of(
@@ -170,6 +173,6 @@ record UploaderClaim(String clusterId, String directory, Optional<Origin> origin
     }
 
     private static StoreKey key(Store store) {
-        return new StoreKey(store, "uploader");
+        return new StoreKey(store, KEY);
     }
 }

@@ -39,6 +39,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -219,6 +220,26 @@ final class OffSiteTest {
                                     .warnings("a", server.clock.instant())
                                     .toString()
                                     .contains("has a gap"));
+        }
+    }
+
+    @Test
+    void archiveLeadsOnlyTheBackupsThatLackItsChanges() throws IOException, InterruptedException {
+        var url = new ArchiveUrl.Directory(offSite);
+        try (var server = server()) {
+            upload(server, "/k", "old");
+            Path old = backup(server, "old");
+            Revision missed = upload(server, "/k", "new");
+            server.stop();
+
+            assertTrue(OffSiteLead.find(url, old).orElseThrow().revision() >= missed.value());
+            assertEquals(Optional.empty(), OffSiteLead.find(url, backup(server, "new")));
+        }
+    }
+
+    private Path backup(TestArchive server, String name) throws IOException {
+        try (var backup = server.store.backup()) {
+            return Files.write(root.resolve(name), backup.content().readAllBytes());
         }
     }
 

@@ -26,7 +26,7 @@ import java.util.concurrent.Callable;
         name = "recover",
         description = {
             "Makes this server a cluster of one after the quorum was lost for good, and prints the `trireme join` commands for the others.",
-            "It keeps its keys, its pods and a copy of the old data. It changes nothing while a quorum or a server with newer data responds. After an interruption, run it again."
+            "It keeps its keys, its pods and a copy of the old data. It changes nothing while a quorum or a server with newer data responds, or if the off-site archive is newer. After an interruption, run it again."
         },
         sortOptions = false,
         mixinStandardHelpOptions = true)
@@ -51,6 +51,12 @@ public final class RecoverCommand implements Callable<Integer> {
             description =
                     "the server's configuration; stop a server that you set up by hand first (default: ${DEFAULT-VALUE})")
     private Path file = MachineFiles.SYSTEM.serverConfig();
+
+    @Option(
+            names = "--allow-loss",
+            description =
+                    "recover even if the off-site archive is newer than this server, or cannot be read")
+    private boolean allowLoss;
 
     @Option(
             names = "--dry-run",
@@ -92,7 +98,8 @@ public final class RecoverCommand implements Callable<Integer> {
         var recover =
                 new Recover(
                         file,
-                        new Recover.Options(address.map(SetAddressCommand::parseHost), virtualIp),
+                        new Recover.Options(
+                                address.map(SetAddressCommand::parseHost), virtualIp, allowLoss),
                         run::result,
                         InstantSource.system());
         Recover.Plan plan = recover.plan();

@@ -7,10 +7,13 @@ import io.trireme.api.names.IpRange;
 import io.trireme.api.text.TextFiles;
 import io.trireme.deploy.address.AddressChange;
 import io.trireme.deploy.admin.RejectedException;
+import io.trireme.deploy.archive.OffSiteLead;
 import io.trireme.deploy.cluster.RestoredCluster;
+import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigText;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.config.ShellText;
 import io.trireme.deploy.join.PeerMarker;
 import io.trireme.deploy.pki.AdminKubeconfig;
 import io.trireme.deploy.pki.DurableFile;
@@ -47,8 +50,10 @@ public final class Recover {
     /**
      * @param address the machine's new address, if it has moved
      * @param virtualIp a new {@code api-virtual-ip}, or {@code none}
+     * @param allowLoss whether to go on although the off-site archive may be newer
      */
-    public record Options(Optional<String> address, Optional<String> virtualIp) {}
+    public record Options(
+            Optional<String> address, Optional<String> virtualIp, boolean allowLoss) {}
 
     /**
      * A recovery that has passed its checks.
@@ -184,9 +189,9 @@ public final class Recover {
                                                                         ChronoUnit.SECONDS)
                                                                 + ".")
                                         .orElse("")));
-        if (old.backups().archive().offSite().isPresent()) {
+        if (old.backups().archive().offSite().isPresent() && !options.allowLoss()) {
             progress.accept(
-                    "If this server was down before the others, the off-site archive is newer: see `trireme backup list`.");
+                    "The recovery first compares this server's data with the off-site archive, and stops if that is newer.");
         }
     }
 
@@ -246,12 +251,42 @@ public final class Recover {
             survivors.requireNoneAheadOf(endOf(survivor.content()));
             progress.accept("\nCopying the store ...");
             BackupSummary copied =
-                    plan.store().prepare(survivor, RestoredCluster.REVISION_BUMP, clock.instant());
+                    plan.store()
+                            .prepare(
+                                    survivor,
+                                    RestoredCluster.REVISION_BUMP,
+                                    clock.instant(),
+                                    this::requireNoNewerArchive);
             DurableFile.write(file, plan.configuration().text().getBytes(UTF_8), true);
             updateKubeconfig(plan.store().recovered());
             progress.accept(
                     "Recovered the store up to revision %s. The old data stays in %s."
                             .formatted(copied.revision(), plan.store().kept()));
+        }
+    }
+
+    private void requireNoNewerArchive(Path backup) {
+        Optional<ArchiveUrl> url = old.backups().archive().offSite();
+        if (url.isEmpty() || options.allowLoss()) {
+            return;
+        }
+        Optional<OffSiteLead> lead;
+        try {
+            lead = OffSiteLead.find(url.get(), backup);
+        } catch (IOException | ConfigException e) {
+            throw new RejectedException(
+                    "cannot tell whether the off-site archive is newer than this server, so nothing was changed: %s. To recover without that comparison, add --allow-loss"
+                            .formatted(e.getMessage()),
+                    e);
+        }
+        if (lead.isPresent()) {
+            throw new RejectedException(
+                    "the off-site archive has changes up to revision %d of %s, and this server only up to revision %d, so nothing was changed. To keep them, recover on a server that stopped later, or run `trireme init --restore %s --recovery-key FILE` on an empty machine. To lose them, add --allow-loss"
+                            .formatted(
+                                    lead.get().revision(),
+                                    lead.get().time().truncatedTo(ChronoUnit.SECONDS),
+                                    lead.get().ownRevision(),
+                                    ShellText.quoted(lead.get().url().toString())));
         }
     }
 

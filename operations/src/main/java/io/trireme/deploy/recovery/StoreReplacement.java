@@ -51,12 +51,18 @@ public record StoreReplacement(ServerConfig recovered) {
         return Files.isDirectory(built());
     }
 
+    /** A test of the recovered data, as a backup file. It fails if they must not be used. */
+    public interface Check {
+        void run(Path backup) throws IOException;
+    }
+
     /**
      * Builds the new store from the old one's state and the rest of its log.
      *
      * @param revisionGap the distance to the new cluster's first revision
      */
-    public BackupSummary prepare(SurvivingMember survivor, long revisionGap, Instant now)
+    public BackupSummary prepare(
+            SurvivingMember survivor, long revisionGap, Instant now, Check check)
             throws IOException {
         discard();
         try {
@@ -64,6 +70,7 @@ public record StoreReplacement(ServerConfig recovered) {
             PrivateFolder.make(work());
             Path backup = work().resolve("backup");
             BackupSummary summary = survivor.backup(work().resolve("state"), backup, now).backup();
+            check.run(backup);
             RestoredMember.make(
                     StoreSettings.of(recovered).withDataFolder(built()),
                     backup,

@@ -105,7 +105,7 @@ public final class Disasters implements Feature {
         var recover =
                 new Recover(
                         survivor.files().serverConfig(),
-                        new Recover.Options(Optional.empty(), Optional.empty()),
+                        new Recover.Options(Optional.empty(), Optional.empty(), true),
                         line -> {
                             if (line.contains("are lost")) {
                                 report("recover", line);
