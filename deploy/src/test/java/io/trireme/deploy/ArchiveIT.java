@@ -95,7 +95,7 @@ final class ArchiveIT {
             server.call("DELETE", SECRETS + "/s", "");
             assertTrue(
                     run("secrets", "rotate", "--new-key", "--dir=" + old)
-                            .contains("The archive keeps the old values"));
+                            .contains("keep the old values until they expire"));
             await().atMost(LIMIT)
                     .until(
                             () ->

@@ -5,6 +5,7 @@ import io.trireme.chaos.cluster.TriremeScript;
 import io.trireme.deploy.archive.Archive;
 import io.trireme.deploy.archive.ArchiveSource;
 import io.trireme.deploy.archive.ChangeHistory;
+import io.trireme.deploy.backup.ScheduledBackups;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ServerConfig;
@@ -45,7 +46,9 @@ final class LargeArchives {
         Files.createDirectories(config.dataDir());
         try (var store = new InMemoryStore();
                 var encryption = new Encryption(config, store);
-                var archive = Archive.start(config, store, encryption, InstantSource.system())) {
+                var backups = ScheduledBackups.start(config, store, InstantSource.system());
+                var archive =
+                        Archive.start(config, store, encryption, backups, InstantSource.system())) {
             for (int round = 0; round < 100; round++) {
                 var _ = store.compact(archive.history().spans().getLast().last());
                 write(store, 10_000, 1 << 10);
@@ -94,7 +97,10 @@ final class LargeArchives {
             }
             writeSecrets(encryption);
             write(store, mib * 128, 8 << 10);
-            try (var archive = Archive.start(config, store, encryption, InstantSource.system())) {
+            try (var backups = ScheduledBackups.start(config, store, InstantSource.system());
+                    var archive =
+                            Archive.start(
+                                    config, store, encryption, backups, InstantSource.system())) {
                 awaitFirstUpload(archive);
                 // New keys, so that the state stays as large as it is.
                 write(store, 100_000, 1 << 10, mib * 128);

@@ -2,6 +2,7 @@ package io.trireme.deploy.archive;
 
 import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.deploy.backup.BackupDirectory;
+import io.trireme.deploy.backup.ScheduledBackups;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
@@ -18,6 +19,7 @@ import io.trireme.store.ratis.files.DataDisk;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -46,6 +48,7 @@ public final class Archive implements AutoCloseable {
     /** The revision of this key is the purge floor: no file may hold anything older. */
     private final StoreKey purge;
 
+    private final BackupPurge backupPurge;
     private final Rehearsal rehearsal;
     private final Optional<Uploader> uploader;
 
@@ -56,12 +59,14 @@ public final class Archive implements AutoCloseable {
             ServerConfig config,
             Store store,
             Encryption encryption,
+            ScheduledBackups backups,
             InstantSource clock,
             FullBackups.FreeSpace free,
             Storage.Opener offSite) {
         this.config = config;
         this.store = store;
         this.purge = new StoreKey(store, "purge");
+        this.backupPurge = new BackupPurge(purge, backups);
         this.encryption = encryption;
         this.files =
                 new LocalArchive(
@@ -108,11 +113,16 @@ public final class Archive implements AutoCloseable {
      * @param store the store without decryption
      */
     public static Archive start(
-            ServerConfig config, Store store, Encryption encryption, InstantSource clock) {
+            ServerConfig config,
+            Store store,
+            Encryption encryption,
+            ScheduledBackups backups,
+            InstantSource clock) {
         return new Archive(
                         config,
                         store,
                         encryption,
+                        backups,
                         clock,
                         path -> DataDisk.space(path).freeBytes(),
                         Storage::open)
@@ -160,7 +170,7 @@ public final class Archive implements AutoCloseable {
                 starts.stream().skip(1).reduce((_, later) -> later),
                 rehearsal.findLast(),
                 rehearsal.problem(),
-                oldest,
+                Math.min(oldest, backupPurge.checked()),
                 uploader.map(Uploader::status),
                 sealer.findKey().map(RecoveryKey::id).orElse(""),
                 Stream.of(
@@ -169,9 +179,11 @@ public final class Archive implements AutoCloseable {
                                 uploader.flatMap(Uploader::findWarning))
                         .flatMap(Optional::stream)
                         .toList(),
-                Stream.concat(
+                Stream.of(
                                 guard.formerArchives().stream(),
+                                backupPurge.kept().stream().map(Path::toString),
                                 uploader.stream().flatMap(Uploader::formerArchives))
+                        .flatMap(places -> places)
                         .toList());
     }
 
@@ -196,9 +208,9 @@ public final class Archive implements AutoCloseable {
         return follower.gaps() + uploader.map(Uploader::gaps).orElse(0L);
     }
 
-    /** Has every server delete its history, and the uploader the off-site one. */
+    /** Has every server delete its history and backups, and the uploader the off-site history. */
     Revision purge() {
-        return purge.put("");
+        return purge.put(BackupPurge.REQUEST);
     }
 
     private Duration follow() throws IOException, InterruptedException {
@@ -222,6 +234,9 @@ public final class Archive implements AutoCloseable {
                     follower.takeFull();
                 }
             }
+        }
+        if (follower.isFollowing()) {
+            backupPurge.run();
         }
         return SECOND;
     }

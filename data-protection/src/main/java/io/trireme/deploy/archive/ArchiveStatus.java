@@ -26,7 +26,8 @@ import java.util.stream.Stream;
  * @param offSite empty without {@code archive-url}
  * @param recoveryKey the id of the key with which the server seals
  * @param notices warnings of recent events, such as a fork or a step of the clock
- * @param formerArchives the locations of the archives that were set aside, which no purge changes
+ * @param formerArchives the locations of the archives, backups and stores that were set aside,
+ *     which no purge changes
  */
 public record ArchiveStatus(
         String off,

@@ -35,6 +35,7 @@ public final class BackupDirectory {
 
     private final Path directory;
     private final String cluster;
+    private final String server;
     private final String prefix;
 
     /** A scheduled backup of any server. */
@@ -47,7 +48,8 @@ public final class BackupDirectory {
                         .toString()
                         .substring(0, 8);
         this.directory = config.backups().directory();
-        this.prefix = "trireme-%s-%s-".formatted(config.name(), cluster);
+        this.server = "trireme-" + config.name() + "-";
+        this.prefix = server + cluster + "-";
     }
 
     /** The directory of this server's archive. */
@@ -62,6 +64,23 @@ public final class BackupDirectory {
     /** The file with the store's position at this server's last backup. */
     Path position() {
         return directory.resolve(prefix + "position");
+    }
+
+    /** The file with the revision of the last purge that this server's backups have had. */
+    Path purgeMark() {
+        return directory.resolve(prefix + "purged");
+    }
+
+    /** This server's backups of abandoned histories and of earlier clusters, which never expire. */
+    List<Path> former() throws IOException {
+        var anyCluster =
+                Pattern.compile(
+                        Pattern.quote(server) + "[0-9a-f]{8}-(abandoned-)?\\d{8}T\\d{6}Z\\.backup");
+        return all().stream()
+                .filter(entry -> !isOwn(entry))
+                .map(Entry::file)
+                .filter(file -> anyCluster.matcher(file.getFileName().toString()).matches())
+                .toList();
     }
 
     /** Whether this server has backed up or archived its cluster here. */
@@ -149,6 +168,7 @@ public final class BackupDirectory {
             Files.deleteIfExists(backup.file());
         }
         Files.deleteIfExists(position());
+        Files.deleteIfExists(purgeMark());
         deleteUnfinished();
     }
 

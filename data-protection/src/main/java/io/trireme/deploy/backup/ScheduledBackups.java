@@ -1,5 +1,8 @@
 package io.trireme.deploy.backup;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.trireme.api.io.Durable;
 import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.apiserver.metrics.PrometheusText;
 import io.trireme.deploy.backup.Disks.Volume;
@@ -9,7 +12,9 @@ import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.report.Problem;
 import io.trireme.deploy.report.ServerReports;
 import io.trireme.deploy.report.StatusSource;
+import io.trireme.store.Revision;
 import io.trireme.store.Store;
+import io.trireme.store.ratis.files.DamagedData;
 import io.trireme.store.ratis.files.DataDisk;
 
 import org.slf4j.Logger;
@@ -31,6 +36,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 
 /** A server's backup schedule and its metrics. The schedule continues across restarts. */
 public final class ScheduledBackups implements MetricSource, StatusSource, AutoCloseable {
@@ -176,6 +182,45 @@ public final class ScheduledBackups implements MetricSource, StatusSource, AutoC
             return take(clock.instant());
         } finally {
             taking.unlock();
+        }
+    }
+
+    /**
+     * Replaces this server's backups with a new one, once for each purge. It deletes none before
+     * the new one is verified.
+     *
+     * @return the old copies of the store that stay, since each may be the last of its history
+     */
+    public List<Path> purge(Revision purge) throws IOException {
+        taking.lock();
+        try {
+            Path mark = directory.purgeMark();
+            if (Files.notExists(mark)
+                    || !Files.readString(mark, ISO_8859_1).equals(purge.value() + "\n")) {
+                replaceAll();
+                Durable.write(mark, purge.value() + "\n");
+            }
+            try (var inStore = Files.list(config.dataDir())) {
+                return Stream.concat(
+                                directory.former().stream(),
+                                inStore.filter(DamagedData::isCopy).sorted())
+                        .toList();
+            }
+        } finally {
+            taking.unlock();
+        }
+    }
+
+    private void replaceAll() throws IOException {
+        if (directory.own().isEmpty()) {
+            return;
+        }
+        // Names have whole seconds.
+        Instant now = clock.instant();
+        directory.retain(1, take(Files.exists(directory.file(now)) ? now.plusSeconds(1) : now));
+        if (directory.own().size() > 1) {
+            throw new IOException(
+                    "the new backup has no sealed secrets, so an old one was not purged");
         }
     }
 

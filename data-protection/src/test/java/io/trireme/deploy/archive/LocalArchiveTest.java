@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.deploy.backup.BackupDirectory;
 import io.trireme.deploy.encryption.Rotations;
 import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.store.Backup;
@@ -14,6 +15,7 @@ import io.trireme.store.KeyRange;
 import io.trireme.store.KeyValue;
 import io.trireme.store.Revision;
 import io.trireme.store.Transaction;
+import io.trireme.store.backup.BackupReader;
 import io.trireme.store.memory.ForwardingStore;
 import io.trireme.store.memory.InMemoryStore;
 
@@ -33,6 +35,7 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -94,6 +97,52 @@ final class LocalArchiveTest {
                 }
             }
             assertEquals(values.size(), Collections.frequency(counts, 1));
+        }
+    }
+
+    @Test
+    void purgeReplacesTheScheduledBackupsOnceAndNamesWhatItKeeps() throws Exception {
+        try (var server = new TestArchive(directory).start()) {
+            Path old = server.backups.takeNow();
+            Path former =
+                    Files.copy(
+                            old,
+                            old.resolveSibling("trireme-memory-00000000-20200101T000000Z.backup"));
+            Path others =
+                    Files.copy(
+                            old,
+                            old.resolveSibling(
+                                    "trireme-memory-2-00000000-20200101T000000Z.backup"));
+            Path store =
+                    Files.createDirectory(server.config.dataDir().resolve("before-recovery-1"));
+
+            long floor = server.archive.purge().value();
+            TestArchive.await(() -> server.archive.status().purged() >= floor);
+
+            var backups = new BackupDirectory(server.config);
+            List<Path> left = backups.all().stream().map(BackupDirectory.Entry::file).toList();
+            assertEquals(Set.of(former, others), Set.copyOf(left.subList(0, left.size() - 1)));
+            assertEquals(floor, BackupReader.verify(left.getLast()).revision().value());
+            assertEquals(
+                    List.of(former.toString(), store.toString()),
+                    server.archive.status().formerArchives());
+
+            server.stop();
+            server.start();
+            TestArchive.await(() -> server.archive.status().purged() >= floor);
+            assertEquals(left.getLast(), backups.all().getLast().file());
+        }
+    }
+
+    @Test
+    void purgeOfRelease040KeepsTheScheduledBackups() throws Exception {
+        try (var server = new TestArchive(directory).start()) {
+            Path old = server.backups.takeNow();
+
+            long floor = server.put("/trireme/archive/purge", "").value();
+            TestArchive.await(() -> server.archive.status().purged() >= floor);
+
+            assertTrue(Files.exists(old));
         }
     }
 

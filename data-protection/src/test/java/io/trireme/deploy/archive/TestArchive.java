@@ -3,6 +3,7 @@ package io.trireme.deploy.archive;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.deploy.backup.BackupDirectory;
+import io.trireme.deploy.backup.ScheduledBackups;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.encryption.Encryption;
 import io.trireme.deploy.pki.RecoveryKey;
@@ -33,6 +34,7 @@ final class TestArchive implements AutoCloseable {
     final Store store;
     final ServerConfig config;
     final Encryption encryption;
+    final ScheduledBackups backups;
     volatile Duration ahead = Duration.ZERO;
     volatile long freeBytes = 1L << 40;
     final InstantSource clock = () -> Instant.now().plus(ahead);
@@ -66,11 +68,15 @@ final class TestArchive implements AutoCloseable {
                 Files.createDirectories(config.pkiDir()).resolve(RecoveryKey.FILE_NAME),
                 "A".repeat(43) + "=\n");
         encryption = new Encryption(config, store);
+        Files.createDirectories(config.dataDir());
+        backups = ScheduledBackups.start(config, store, clock);
     }
 
     /** Starts the archive, and waits until it has caught up. */
     TestArchive start() throws IOException {
-        archive = new Archive(config, store, encryption, clock, _ -> freeBytes, offSite).start();
+        archive =
+                new Archive(config, store, encryption, backups, clock, _ -> freeBytes, offSite)
+                        .start();
         var _ = archive.history().spans();
         return this;
     }
@@ -151,6 +157,7 @@ final class TestArchive implements AutoCloseable {
     @Override
     public void close() {
         stop();
+        backups.close();
         encryption.close();
     }
 }

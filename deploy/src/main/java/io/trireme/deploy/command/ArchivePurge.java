@@ -39,7 +39,7 @@ final class ArchivePurge {
                             : purgeAndWait(reader, wait, display::result);
             if (dryRun) {
                 display.result(
-                        "A purge deletes this history of %s:\n%sNothing was changed (--dry-run)."
+                        "A purge deletes the scheduled backups and this history of %s:\n%sNothing was changed (--dry-run)."
                                 .formatted(cluster.name(), archives.text(List.of())));
             }
             display.report(new Result(dryRun, archives.servers()));
@@ -48,7 +48,7 @@ final class ArchivePurge {
     }
 
     static String question(ClusterTarget cluster) {
-        return "No earlier moment can be restored after a purge. Purge the archive of %s?"
+        return "No earlier moment can be restored after a purge. Purge the archive and the scheduled backups of %s?"
                 .formatted(cluster.name());
     }
 
@@ -84,7 +84,7 @@ final class ArchivePurge {
                                 own.off().isEmpty()
                                         ? "Purged the archive of %s before revision %d.\n"
                                                 .formatted(name, revision)
-                                        : "The archive of %s is off, so it was not purged. If it was on before, delete it from backup-dir.\n"
+                                        : "The archive of %s is off, so it was not purged. Delete its old backups, and any earlier archive, from backup-dir.\n"
                                                 .formatted(name)));
         List<String> former =
                 servers.entrySet().stream()
@@ -101,11 +101,11 @@ final class ArchivePurge {
                         .toList();
         if (!former.isEmpty()) {
             text.append(
-                    "These archives from before a revert, recovery or restore were not purged, because each may be the last copy of its history. They keep old Secrets until you delete them:\n");
+                    "These copies from before a revert, repair, recovery or restore were not purged, because each may be the last copy of its history. They keep old Secrets until you delete them:\n");
             former.forEach(text::append);
         }
         ArchiveStatus.findVersioningNote(servers).ifPresent(note -> text.append(note).append('\n'));
         return text
-                + "A server that is down purges when it returns. Scheduled backups are not changed.";
+                + "A purge replaces a server's scheduled backups with a new one. A server that is down purges when it returns.";
     }
 }

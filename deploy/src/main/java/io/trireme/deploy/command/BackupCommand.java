@@ -83,7 +83,7 @@ public final class BackupCommand extends CommandGroup {
             name = "purge",
             description = {
                 "Deletes all history from the archive, on every server and off site, and begins it again with a full backup.",
-                "Run it after `secrets rotate` to be rid of old values. It cannot be undone. Scheduled backups stay."
+                "Run it after `secrets rotate` to be rid of old values. Each server also replaces its scheduled backups with a new one. It cannot be undone."
             },
             mixinStandardHelpOptions = true)
     int purge(@Mixin ClusterTarget cluster, @Mixin ArchivePurge purge)

@@ -74,7 +74,7 @@ public final class SecretsCommand extends CommandGroup {
             @Option(
                             names = "--purge-archive",
                             description =
-                                    "afterwards delete all history from the archive, which otherwise keeps the old values until it expires")
+                                    "afterwards purge the archive and the scheduled backups, which otherwise keep the old values until they expire")
                     boolean purgeArchive,
             @Option(
                             names = "--dry-run",
@@ -101,7 +101,11 @@ public final class SecretsCommand extends CommandGroup {
                 steps.add("add an encryption key on every server");
             }
             steps.add("encrypt all Secrets with a new data key");
-            steps.add("erase the old values" + (purgeArchive ? " and the archive's history" : ""));
+            steps.add(
+                    "erase the old values"
+                            + (purgeArchive
+                                    ? ", the archive's history and the old scheduled backups"
+                                    : ""));
             if (dryRun) {
                 return display.dryRun(cluster.name(), steps);
             }
@@ -124,7 +128,7 @@ public final class SecretsCommand extends CommandGroup {
                     var _ = ArchivePurge.purgeAndWait(reader, wait, display::progress);
                 } else {
                     display.progress(
-                            "The archive keeps the old values until it expires; `%s` deletes them."
+                            "The archive and the scheduled backups keep the old values until they expire; `%s` deletes them."
                                     .formatted(cluster.hint("backup purge")));
                 }
             }

@@ -197,7 +197,7 @@ public final class Server implements AutoCloseable {
         scheduler.metrics().ifPresent(sources::add);
         var backups = parts.add(ScheduledBackups.start(config, store, clock));
         sources.add(backups);
-        var archive = parts.add(Archive.start(config, store, encryption, clock));
+        var archive = parts.add(Archive.start(config, store, encryption, backups, clock));
         sources.add(archive.metrics());
         config.etcd()
                 .map(door -> parts.add(EtcdServer.open(etcdConfig(config, door), store)))
