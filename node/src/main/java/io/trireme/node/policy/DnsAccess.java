@@ -45,10 +45,12 @@ record DnsAccess(InetAddress server, Set<InetAddress> restricted) {
                         .collect(toCollection(LinkedHashSet::new)));
     }
 
-    /** Any pod may be behind a link-local address. */
+    /** Any pod may send from a link-local address, or from the unspecified one. */
     boolean allowsOutsideNames(InetAddress client) {
         return restricted.isEmpty()
-                || !(restricted.contains(client) || client.isLinkLocalAddress());
+                || !(restricted.contains(client)
+                        || client.isLinkLocalAddress()
+                        || client.isAnyLocalAddress());
     }
 
     private static boolean isRestricted(

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 final class DnsAccessTest {
@@ -75,5 +76,14 @@ final class DnsAccessTest {
                 InetAddress.ofLiteral("10.96.0.10"),
                 List.of(new LocalPod(pod("a", "node1", List.of()), List.of(POD))),
                 _ -> policies);
+    }
+
+    @Test
+    void queryFromTheUnspecifiedAddressStaysInTheCluster() {
+        var access =
+                new DnsAccess(
+                        InetAddress.ofLiteral("fd96::a"), Set.of(InetAddress.ofLiteral("fd44::2")));
+
+        assertFalse(access.allowsOutsideNames(InetAddress.ofLiteral("::")));
     }
 }
