@@ -163,7 +163,9 @@ public final class Leave {
             planUserData();
         }
         String state =
-                Stream.concat(files.ownState().stream(), archive.stream())
+                Stream.concat(
+                                files.ownState().stream(),
+                                archive.stream().flatMap(own -> Stream.of(own, files.audit())))
                         .filter(Files::exists)
                         .filter(path -> keeps.isEmpty() || !aside.covers(path))
                         .map(Path::toString)
