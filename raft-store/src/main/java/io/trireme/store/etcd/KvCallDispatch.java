@@ -11,7 +11,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.Status;
 import io.trireme.overload.LoadShedder;
 import io.trireme.overload.LoadShedder.Ticket;
 import io.trireme.store.etcd.wire.KVGrpc;
@@ -81,7 +80,7 @@ final class KvCallDispatch implements ServerInterceptor, ServerCallExecutorSuppl
         if (!isKv(call)) {
             return next.startCall(call, headers);
         }
-        // Two, in order to detect a client that sends too many.
+        // Two, so that gRPC detects a client that sends too many, and cancels its call.
         call.request(2);
         return new UnaryCall<>(call, headers, next);
     }
@@ -96,7 +95,6 @@ final class KvCallDispatch implements ServerInterceptor, ServerCallExecutorSuppl
 
         private Ticket ticket;
         private Q request;
-        private boolean rejected;
 
         UnaryCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
             this.call = call;
@@ -106,19 +104,11 @@ final class KvCallDispatch implements ServerInterceptor, ServerCallExecutorSuppl
 
         @Override
         public void onMessage(Q message) {
-            if (request == null) {
-                request = message;
-            } else {
-                rejected = true;
-                call.close(Status.INTERNAL.withDescription("Too many requests"), new Metadata());
-            }
+            request = message;
         }
 
         @Override
         public void onHalfClose() {
-            if (rejected) {
-                return;
-            }
             ticket =
                     shedder.enter(
                             FlowKey.of(call, request, Context.current().getDeadline()),

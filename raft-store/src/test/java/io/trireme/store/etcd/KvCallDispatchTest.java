@@ -170,7 +170,7 @@ final class KvCallDispatchTest {
     void aCallWithTwoRequestsIsRejected() {
         send(2);
 
-        assertEquals(Status.Code.INTERNAL, result);
+        assertEquals(Status.Code.CANCELLED, result);
         assertEquals(List.of(), tasks);
     }
 
