@@ -219,7 +219,11 @@ final class InMemoryRuntime {
             for (String qos : List.of("burstable", "besteffort")) {
                 Path cgroup = cgroups.resolve(controller, "kubepods", qos, "pod" + uid);
                 for (String file :
-                        List.of("cpu.shares", "cpu.cfs_quota_us", "memory.limit_in_bytes")) {
+                        List.of(
+                                "cpu.shares",
+                                "cpu.cfs_quota_us",
+                                "memory.limit_in_bytes",
+                                "memory.swappiness")) {
                     Files.deleteIfExists(cgroup.resolve(file));
                 }
             }
