@@ -124,6 +124,9 @@ public final class HistoryClient implements AutoCloseable {
                         StatusReader.read(lines.status(), lines.headers(), first));
             }
             var head = (ObjectNode) Json.parseWrapped(first);
+            if (head.path("kind").asString("").equals("Status")) {
+                throw new ApiClientException(StatusReader.read(500, lines.headers(), first));
+            }
             // Release 0.4.0 sends no UIDs, and the first 8 MiB of steps in this line.
             head.withObject("/namespaceUids");
             JsonNode included = head.replace("steps", head.arrayNode());

@@ -3,15 +3,18 @@ package io.trireme.deploy.history;
 import io.trireme.api.GroupResource;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
+import io.trireme.api.status.StatusObject;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
+import io.trireme.apiserver.BodySink;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.ResourceCatalog;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.rbac.Attributes;
 import io.trireme.apiserver.rbac.Authorizer;
+import io.trireme.apiserver.registry.cache.ByteBudget;
 import io.trireme.deploy.archive.ChangeHistory;
 import io.trireme.store.Revision;
 
@@ -19,11 +22,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
@@ -36,22 +36,27 @@ public final class HistoryRoutes {
     static final String WITH_SECRETS = "/trireme/v1/history/with-secrets";
     static final String UNDELETE_PLAN = "/trireme/v1/history/undelete-plan";
 
-    /** Each read decompresses much of the archive. */
-    private static final int READS_MAX = 2;
-
-    private static final Duration TURN_LIMIT = Duration.ofSeconds(10);
-
     private final ChangeHistory history;
     private final ResourceCatalog catalog;
     private final ObjectReader objects;
     private final Predicate<Attributes> authorizer;
-    private final Semaphore reads = new Semaphore(READS_MAX, true);
+    private final HistoryTurns turns;
 
     public HistoryRoutes(
             ChangeHistory history,
             ResourceCatalog catalog,
             ObjectReader objects,
             Authorizer authorizer) {
+        this(history, catalog, objects, authorizer, new HistoryTurns());
+    }
+
+    HistoryRoutes(
+            ChangeHistory history,
+            ResourceCatalog catalog,
+            ObjectReader objects,
+            Authorizer authorizer,
+            HistoryTurns turns) {
+        this.turns = turns;
         this.history = history;
         this.catalog = catalog;
         this.objects = objects;
@@ -71,19 +76,12 @@ public final class HistoryRoutes {
             throw new ApiStatusException(ApiStatus.methodNotAllowed());
         }
         var query = HistoryQuery.parse(request.query());
-        if (!reads.tryAcquire(TURN_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
-            throw new ApiStatusException(
-                    ApiStatus.tooManyRequests(
-                            "too many reads of the history are running; try again later"));
-        }
-        try {
+        try (var _ = turns.take()) {
             return read(
                     request, query, new Permissions(authorizer, user, history, this::namespaceUid));
         } catch (IOException | UncheckedIOException e) {
             throw new ApiStatusException(
                     ApiStatus.unavailable("cannot read the archive: " + e.getMessage()));
-        } finally {
-            reads.release();
         }
     }
 
@@ -121,18 +119,31 @@ public final class HistoryRoutes {
         var planner = new UndeletePlanner(history, kinds, permissions, objects);
         var outline = planner.plan(object, revision == 0 ? Revision.MAX : new Revision(revision));
         return new ApiReply.Streaming(
-                200,
-                headers("application/jsonl"),
-                client -> {
-                    reads.acquire();
-                    try {
-                        planner.write(outline, client);
-                    } catch (UncheckedIOException e) {
-                        throw e.getCause();
-                    } finally {
-                        reads.release();
-                    }
-                });
+                200, headers("application/jsonl"), client -> send(planner, outline, client));
+    }
+
+    /** The response has begun, so a plan that gets no turn has a Status as its only line. */
+    private void send(UndeletePlanner planner, UndeletePlanner.Outline outline, BodySink client)
+            throws IOException, InterruptedException {
+        ByteBudget.Reservation turn;
+        try {
+            turn = turns.take();
+        } catch (ApiStatusException e) {
+            client.write(UndeletePlanner.line(StatusObject.failure(e.status())));
+            return;
+        }
+        try (turn) {
+            planner.write(
+                    outline,
+                    line ->
+                            turn.send(
+                                    () -> {
+                                        client.write(line);
+                                        client.flush();
+                                    }));
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
     }
 
     private static ApiReply json(Object body) {

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.trireme.api.codec.Json;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
-import io.trireme.apiserver.BodySink;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.registry.object.Undecryptable;
 import io.trireme.deploy.archive.ChangeHistory;
@@ -191,10 +190,14 @@ record UndeletePlanner(
                 && new String(entry.value().array(), UTF_8).contains("\"ownerReferences\"");
     }
 
+    /** The receiver of a plan's lines. */
+    interface Lines {
+        void write(byte[] line) throws IOException;
+    }
+
     /** Writes the lines of a plan, with one object in memory at a time. */
-    void write(Outline outline, BodySink client) throws IOException {
+    void write(Outline outline, Lines client) throws IOException {
         client.write(line(JsonMapper.shared().valueToTree(outline.head())));
-        client.flush();
         NavigableMap<Bytes, Integer> indexes = outline.indexes();
         history.state(
                 new KeyRange(indexes.firstKey(), indexes.lastKey().next()),
@@ -216,7 +219,7 @@ record UndeletePlanner(
                 });
     }
 
-    private static byte[] line(JsonNode value) {
+    static byte[] line(JsonNode value) {
         byte[] json = Json.write(value);
         byte[] line = Arrays.copyOf(json, json.length + 1);
         line[json.length] = '\n';

@@ -69,7 +69,7 @@ final class UndeletePlannerTest {
                         new Permissions(authorizer, User.of("u"), history, name -> name),
                         reader);
         var server = new FakeLines();
-        planner.write(planner.plan(FakeHistory.id(key), Revision.MAX), server);
+        planner.write(planner.plan(FakeHistory.id(key), Revision.MAX), server::write);
         var client = new HistoryClient(server);
         clients.add(client);
         try {

@@ -3,6 +3,8 @@ package io.trireme.apiserver.registry.cache;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 
+import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;
@@ -92,8 +94,11 @@ public final class ByteBudget {
         long missing = reservedBytes + wantedBytes - bytesMax;
         long now = System.nanoTime();
         for (var holder : sending) {
-            if (missing <= 0 || now - holder.sendingSince < stallMax.toNanos()) {
+            if (missing <= 0) {
                 return;
+            }
+            if (now - holder.sendingSince < stallMax.toNanos()) {
+                continue;
             }
             missing -= holder.bytes;
             if (!holder.revoked) {
@@ -104,6 +109,11 @@ public final class ByteBudget {
         }
     }
 
+    /** A write to a client. */
+    public interface Write {
+        void run() throws IOException;
+    }
+
     /** Reserved bytes; used by the thread that reserved them. */
     public final class Reservation implements AutoCloseable {
         private final long bytes;
@@ -112,6 +122,7 @@ public final class ByteBudget {
 
         // Guarded by lock.
         private long sendingSince;
+        private long sentNanos;
         private boolean revoked;
 
         private Reservation(long bytes) {
@@ -122,8 +133,43 @@ public final class ByteBudget {
         public void startSending() {
             lock.lock();
             try {
-                sendingSince = System.nanoTime();
+                sendingSince = System.nanoTime() - sentNanos;
                 sending.add(this);
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        /**
+         * Runs one of several writes, between which the owner does work that must not be
+         * interrupted. Their durations add up.
+         *
+         * @throws IOException also if the reservation was revoked meanwhile
+         */
+        public void send(Write write) throws IOException {
+            boolean lost;
+            startSending();
+            try {
+                write.run();
+            } finally {
+                lost = stopSending();
+            }
+            if (lost) {
+                throw new InterruptedIOException("the client reads too slowly");
+            }
+        }
+
+        /** Returns whether the reservation is revoked. */
+        private boolean stopSending() {
+            lock.lock();
+            try {
+                sending.remove(this);
+                sentNanos = System.nanoTime() - sendingSince;
+                if (revoked) {
+                    // The interrupt was meant for the write alone.
+                    var _ = Thread.interrupted();
+                }
+                return revoked;
             } finally {
                 lock.unlock();
             }
@@ -133,12 +179,8 @@ public final class ByteBudget {
         public void close() {
             lock.lock();
             try {
-                sending.remove(this);
+                var _ = stopSending();
                 reservedBytes -= bytes;
-                if (revoked) {
-                    // The interrupt was meant for the write alone.
-                    var _ = Thread.interrupted();
-                }
                 wakeFirst();
             } finally {
                 lock.unlock();
