@@ -120,6 +120,7 @@ public final class Undelete {
                 plan.revision());
         plan.notes().forEach(out::println);
         out.println();
+        out.flush();
         var findings = new ArrayList<Finding>();
         var addons = new TreeSet<String>();
         for (int i = 0; i < plan.steps().size(); i++) {
@@ -135,7 +136,19 @@ public final class Undelete {
             AddonLabel.find(step.object()).ifPresent(addons::add);
         }
         boolean underway = findings.stream().anyMatch(one -> one.need() == Restoration.Need.WAIT);
-        findings.forEach(one -> schedule(one, underway));
+        findings.stream()
+                .filter(one -> one.need() == Restoration.Need.WAIT)
+                .map(Finding::item)
+                .forEach(terminating::add);
+        // The deletion may still reach a survivor, so it is read again afterwards.
+        findings.replaceAll(
+                one ->
+                        underway && one.survives()
+                                ? new Finding(one.item(), Restoration.Need.WAIT, true, WAITS)
+                                : one);
+        findings.forEach(this::schedule);
+        requireNamespaces(findings.getFirst().item());
+        findings.forEach(one -> print(one.need().word(), one.item().label(), one.detail()));
         plan.left()
                 .forEach(
                         left -> print("skip", left.count() + " " + left.resource(), left.reason()));
@@ -144,7 +157,6 @@ public final class Undelete {
         }
         out.println();
         out.flush();
-        requireNamespaces(findings.getFirst().item());
         return !pending.isEmpty();
     }
 
@@ -164,17 +176,10 @@ public final class Undelete {
         return new Restoration(api, step, text -> print("note", step.label(), text));
     }
 
-    private void schedule(Finding finding, boolean underway) {
+    private void schedule(Finding finding) {
         Item item = finding.item();
-        if (finding.need() == Restoration.Need.WAIT) {
-            terminating.add(item);
-        }
-        // The deletion may still reach it, so it is read again afterwards.
-        boolean waits = underway && finding.survives();
-        Restoration.Need need = waits ? Restoration.Need.WAIT : finding.need();
-        print(need.word(), item.label(), waits ? WAITS : finding.detail());
-        dataMissing |= need.leavesData();
-        if (need.writes()) {
+        dataMissing |= finding.need().leavesData();
+        if (finding.need().writes()) {
             pending.add(item);
             missing.add(item.uid());
         }

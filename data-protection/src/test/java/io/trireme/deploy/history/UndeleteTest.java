@@ -1,6 +1,7 @@
 package io.trireme.deploy.history;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -215,6 +216,7 @@ final class UndeleteTest {
 
         assertTrue(refused.getMessage().contains("--allow-recreated-namespace"), refused::toString);
         assertEquals(1, stored.size());
+        assertFalse(out.toString().contains("create"), out::toString);
         recreated = Undelete.RecreatedNamespace.ALLOW;
         undelete(List.of(secretInShop()));
         assertTrue(stored.containsKey("/r/key"));
