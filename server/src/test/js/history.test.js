@@ -48,7 +48,7 @@ test("status changes are counted, and asked for only with the checkbox", async (
                 : { archive: { since: time, gaps: [] }, items: [] },
         );
     const filter = { kind: "deploy", name: "web" };
-    assert.match(await searched(t, filter, respond), /Left out: 3 status changes/);
+    assert.match(await searched(t, filter, respond), /Left out: 3 system changes/);
     assert.doesNotMatch(await searched(t, { ...filter, all: true }, respond), /Left out/);
 });
 

@@ -22,7 +22,7 @@ public final class HistoryText {
         var text = new StringBuilder(coverage(history.archive(), since, zone));
         if (history.statusOnly() > 0) {
             text.append(
-                    "Changes of the status alone left out: "
+                    "Changes of only system-maintained fields left out: "
                             + history.statusOnly()
                             + ". Pass --all to see them.\n");
         } else if (history.versions().isEmpty()) {

@@ -82,7 +82,7 @@ final class HistoryReaderTest {
         assertEquals(
                 """
                 Changes since 1970-01-01T00:00:01Z, when the archive begins.
-                Changes of the status alone left out: 10. Pass --all to see them.
+                Changes of only system-maintained fields left out: 10. Pass --all to see them.
 
                 1970-01-01T00:00:02Z  revision 2  created
                   @@ -0,0 +1,6 @@

@@ -171,7 +171,7 @@ function filterForm(filter) {
         field("name"),
         h("label", {}, "Period", h("select", { name: "hours" }, periods)),
         checkbox("deleted", "Only deleted"),
-        checkbox("all", "Status changes"),
+        checkbox("all", "System changes"),
         h("button", { type: "submit" }, "Show"),
     );
 }
@@ -242,7 +242,7 @@ function versions({ target, value, failure }, now) {
         value.versions.at(-1)?.action === "deleted" &&
             h("p.note", {}, "Bring it back with ", h("code", {}, undeleteCommand(target))),
         value.statusOnly > 0
-            ? h("p.note", {}, `Left out: ${count(value.statusOnly, "status change")}.`)
+            ? h("p.note", {}, `Left out: ${count(value.statusOnly, "system change")}.`)
             : value.versions.length === 0 && h("p.empty", {}, "It has not changed."),
         h("ol", {}, value.versions.map((one) => version(one, now)).reverse()),
         value.omitted > 0 &&
