@@ -4,6 +4,7 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
+import io.trireme.apiserver.WaitingTime;
 import io.trireme.apiserver.flowcontrol.FlowControl;
 import io.trireme.apiserver.flowcontrol.Permit;
 import io.trireme.apiserver.metrics.LabelledMetrics;
@@ -45,7 +46,10 @@ final class ConcurrencyLimit {
         if (info.longRunning()) {
             return stream(user);
         }
-        var seats = route.acquire(request, info, user);
+        Permit seats;
+        try (var _ = WaitingTime.start()) {
+            seats = route.acquire(request, info, user);
+        }
         var count = info.readOnly() ? readOnlyCount : mutatingCount;
         count.incrementAndGet();
         return () -> {

@@ -5,6 +5,7 @@ import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
+import io.trireme.apiserver.WaitingTime;
 import io.trireme.apiserver.flowcontrol.FlowControl;
 import io.trireme.apiserver.metrics.LabelledMetrics;
 import io.trireme.overload.LoadShedder;
@@ -78,7 +79,7 @@ final class LoadShedding {
     }
 
     private boolean awaitTurn(Ticket ticket) throws InterruptedException {
-        try {
+        try (var _ = WaitingTime.start()) {
             return ticket.admitted().get(waitMaxNanos, TimeUnit.NANOSECONDS);
         } catch (TimeoutException _) {
             return false;

@@ -6,15 +6,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
 /**
- * The watches and other long-running requests of nodes, which are aborted when their certificate is
- * revoked. One virtual thread, started by the first request, checks them after each change.
+ * The watches and other long-running requests of nodes and their pods, which are aborted when the
+ * node is revoked. One virtual thread, started by the first request, checks them after each change.
  */
 final class NodeStreams implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeStreams.class);
@@ -25,25 +24,23 @@ final class NodeStreams implements AutoCloseable {
     private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
 
     private final NodeRevocation revocation;
-    private final Map<Target, Caller> open = new ConcurrentHashMap<>();
+    private final Map<Target, NodeCredential> open = new ConcurrentHashMap<>();
     private final Semaphore changes = new Semaphore(0);
     private final Thread thread = Thread.ofVirtual().name("node-streams").unstarted(this::run);
 
     // Guarded by this.
     private boolean mayStart = true;
 
-    private record Caller(String node, Instant issued) {}
-
     NodeStreams(NodeRevocation revocation) {
         this.revocation = revocation;
     }
 
     /** Follows a request until {@link #remove}. */
-    void add(Target client, String node, Instant issued) {
-        open.put(client, new Caller(node, issued));
+    void add(Target client, NodeCredential credential) {
+        open.put(client, credential);
         start();
         // A revocation since the authentication may have been handled without this request.
-        revocation.check(node, issued);
+        revocation.check(credential);
     }
 
     void remove(Target client) {
@@ -75,7 +72,7 @@ final class NodeStreams implements AutoCloseable {
     }
 
     private void abortRevoked() {
-        var revoked = new HashMap<Caller, Boolean>();
+        var revoked = new HashMap<NodeCredential, Boolean>();
         open.forEach(
                 (client, caller) -> {
                     if (revoked.computeIfAbsent(caller, this::isRejected)) {
@@ -86,9 +83,9 @@ final class NodeStreams implements AutoCloseable {
     }
 
     /** A node that cannot be checked has to repeat its request. */
-    private boolean isRejected(Caller caller) {
+    private boolean isRejected(NodeCredential caller) {
         try {
-            revocation.check(caller.node(), caller.issued());
+            revocation.check(caller);
             return false;
         } catch (RuntimeException e) {
             log.atInfo()

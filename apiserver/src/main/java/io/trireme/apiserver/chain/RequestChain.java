@@ -10,9 +10,9 @@ import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
+import io.trireme.apiserver.WaitingTime;
 import io.trireme.apiserver.audit.Auditor;
 import io.trireme.apiserver.audit.RequestAudit;
-import io.trireme.apiserver.authorization.NodeIdentity;
 import io.trireme.apiserver.flowcontrol.FlowControl;
 import io.trireme.apiserver.flowcontrol.Permit;
 import io.trireme.apiserver.http.StatusReplies;
@@ -170,8 +170,12 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         int code = 0;
         var audit = auditor.begin(id, request, info);
         boolean bodyPending = false;
+        var waits = new WaitingTime();
         try (var held = new Held(inProcess ? Optional.empty() : Optional.of(target))) {
-            var answer = audit.responding(answer(named(request, id), info, identity, held, audit));
+            var answer =
+                    audit.responding(
+                            waits.collect(
+                                    () -> answer(named(request, id), info, identity, held, audit)));
             var reply = withId(answer, id, held.flowHeaders);
             code = reply.status();
             bodyPending = inProcess && reply instanceof ApiReply.Streaming;
@@ -192,7 +196,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
             if (!bodyPending) {
                 audit.complete();
             }
-            metrics.done(request, info, served, code, System.nanoTime() - start);
+            metrics.done(request, info, served, code, System.nanoTime() - start, waits);
         }
     }
 
@@ -227,7 +231,11 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
             var caller = identity.of(request);
             audit.authenticated(caller);
             if (info.longRunning()) {
-                held.client.ifPresent(client -> followIfNode(client, caller, request));
+                held.client.ifPresent(
+                        client ->
+                                NodeCredential.find(caller, request)
+                                        .ifPresent(
+                                                credential -> nodeStreams.add(client, credential)));
             }
             requireValidTimeout(request, info);
             return audit.annotations()
@@ -238,16 +246,6 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
                 audit.panicked();
             }
             return reply;
-        }
-    }
-
-    private void followIfNode(Target client, User caller, ApiRequest request) {
-        Optional<String> node = NodeIdentity.findName(caller);
-        if (node.isPresent() && request.clientCertificate().isPresent()) {
-            nodeStreams.add(
-                    client,
-                    node.get(),
-                    request.clientCertificate().get().getNotBefore().toInstant());
         }
     }
 

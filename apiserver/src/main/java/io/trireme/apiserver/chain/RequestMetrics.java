@@ -2,6 +2,7 @@ package io.trireme.apiserver.chain;
 
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.RequestInfo;
+import io.trireme.apiserver.WaitingTime;
 import io.trireme.apiserver.metrics.LabelledMetrics;
 
 import java.util.Locale;
@@ -29,7 +30,7 @@ final class RequestMetrics {
 
     private record Outcome(Labels labels, int code, boolean inSli) {}
 
-    private record Series(LongAdder total, DoubleConsumer seconds) {}
+    private record Series(LongAdder total, DoubleConsumer seconds, DoubleConsumer sliSeconds) {}
 
     private final Map<Outcome, Series> cached = new ConcurrentHashMap<>();
     private final LabelledMetrics.Counter total;
@@ -67,7 +68,7 @@ final class RequestMetrics {
         sliDuration =
                 metrics.histogram(
                         "apiserver_request_sli_duration_seconds",
-                        "Duration of the requests for resources, except watches and streams.",
+                        "Duration of the requests for resources, except watches and streams, without the time in queues and admission webhooks.",
                         DURATION_SECONDS,
                         "verb",
                         "group",
@@ -89,7 +90,13 @@ final class RequestMetrics {
                         "component");
     }
 
-    void done(ApiRequest request, RequestInfo info, boolean known, int code, long nanos) {
+    void done(
+            ApiRequest request,
+            RequestInfo info,
+            boolean known,
+            int code,
+            long nanos,
+            WaitingTime waits) {
         var outcome = new Outcome(labels(request, info, known), code, known && !info.longRunning());
         var series = cached.get(outcome);
         if (series == null) {
@@ -100,6 +107,7 @@ final class RequestMetrics {
         }
         series.total.increment();
         series.seconds.accept((double) nanos / 1e9);
+        series.sliSeconds.accept((double) (nanos - waits.nanos()) / 1e9);
     }
 
     private Series seriesOf(Outcome outcome) {
@@ -114,18 +122,17 @@ final class RequestMetrics {
                         what.subresource,
                         what.scope,
                         "apiserver");
-        if (outcome.inSli) {
-            seconds =
-                    seconds.andThen(
-                            sliDuration.of(
-                                    what.verb,
-                                    what.group,
-                                    what.version,
-                                    what.resource,
-                                    what.subresource,
-                                    what.scope,
-                                    "apiserver"));
-        }
+        DoubleConsumer sliSeconds =
+                outcome.inSli
+                        ? sliDuration.of(
+                                what.verb,
+                                what.group,
+                                what.version,
+                                what.resource,
+                                what.subresource,
+                                what.scope,
+                                "apiserver")
+                        : _ -> {};
         return new Series(
                 total.of(
                         what.verb,
@@ -137,7 +144,8 @@ final class RequestMetrics {
                         what.scope,
                         "apiserver",
                         Integer.toString(outcome.code)),
-                seconds);
+                seconds,
+                sliSeconds);
     }
 
     void watching(ApiRequest request, RequestInfo info, boolean known, int change) {

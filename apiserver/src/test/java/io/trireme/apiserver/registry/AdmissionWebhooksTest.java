@@ -6,15 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+
 import io.trireme.api.codec.Json;
+import io.trireme.apiserver.metrics.PrometheusText;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import tools.jackson.databind.node.ObjectNode;
 
+import java.time.Duration;
 import java.util.Base64;
 import java.util.Locale;
 
@@ -28,10 +33,13 @@ final class AdmissionWebhooksTest {
     /** What it puts into each response. */
     private volatile String response = "{\"allowed\": true}";
 
+    private volatile Duration delay = Duration.ZERO;
+
     private final WebhookDouble webhook = new WebhookDouble(this::answer);
     private final TestRegistry registry = TestRegistry.open();
 
     private ObjectNode answer(ObjectNode review) {
+        Uninterruptibles.sleepUninterruptibly(delay);
         var request = (ObjectNode) review.remove("request");
         var made = (ObjectNode) Json.parse(response.getBytes(UTF_8));
         made.set("uid", request.get("uid"));
@@ -222,5 +230,31 @@ final class AdmissionWebhooksTest {
         var request = webhook.reviews.getFirst().path("request");
         assertEquals("Eviction", request.at("/kind/kind").asString());
         assertEquals("eviction", request.path("subResource").asString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Mutating", "Validating"})
+    void timeInAWebhookIsNotPartOfTheSli(String sort) throws InterruptedException {
+        register(sort, "configmaps", "");
+        delay = Duration.ofMillis(200);
+
+        assertEquals(
+                201, registry.call("POST", MAPS, "{\"metadata\": {\"name\": \"a\"}}").status());
+
+        double excluded =
+                seconds("apiserver_request_duration_seconds")
+                        - seconds("apiserver_request_sli_duration_seconds");
+        assertTrue(excluded >= 0.2, () -> excluded + " s");
+    }
+
+    private double seconds(String histogram) {
+        return PrometheusText.of(registry.requestMetrics)
+                .lines()
+                .filter(
+                        line ->
+                                line.startsWith(histogram + "_sum{")
+                                        && line.contains("\"configmaps\""))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .sum();
     }
 }

@@ -77,6 +77,7 @@ public final class TestRegistry implements AutoCloseable {
             """;
 
     final MetricRegistry metrics = new MetricRegistry();
+    final LabelledMetrics requestMetrics = new LabelledMetrics();
     final ResourceApi api;
     private final RequestChain chain;
     private final Store store;
@@ -141,7 +142,7 @@ public final class TestRegistry implements AutoCloseable {
                         router,
                         _ -> true,
                         api.aggregation()::answers,
-                        new LabelledMetrics(),
+                        requestMetrics,
                         new StatusReplies(),
                         clock,
                         new Random(8)),

@@ -10,6 +10,7 @@ import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.registry.TestRegistry.Answer;
 import io.trireme.apiserver.tokens.TokenClaims.Reference;
 
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -18,12 +19,14 @@ import tools.jackson.databind.JsonNode;
 
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 
 /** Tokens that the cluster itself knows, made and used over one store with two servers. */
 final class TokenRequestTest {
     private static final String ACCOUNTS = "/api/v1/namespaces/default/serviceaccounts";
     private static final String TOKEN = ACCOUNTS + "/a/token";
     private static final String PODS = "/api/v1/namespaces/default/pods";
+    private static final String SECRETS = "/api/v1/namespaces/default/secrets";
     private static final String REVIEWS = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
 
     private TestRegistry one;
@@ -208,5 +211,85 @@ final class TokenRequestTest {
                         + "\"system:authenticated\"]}",
                 who.json().at("/status/userInfo").toString());
         assertEquals(401, use(other, "abcdef.0123456789abcdeg").status());
+    }
+
+    @Test
+    void deletingANodeEndsTheWatchesOfItsPodsTokensAndNoOthers() throws Exception {
+        var _ = other.overWire();
+        String lost = watcherOn("lost");
+        String kept = watcherOn("kept");
+        try (var revoked = watchWith(lost);
+                var bystander = watchWith(kept)) {
+            assertEquals(List.of(200, 200), List.of(revoked.status, bystander.status));
+            for (String name : List.of("kept", "lost")) {
+                assertEquals(
+                        200,
+                        one.call("DELETE", PODS + "/" + name, "{\"gracePeriodSeconds\":0}")
+                                .status());
+            }
+
+            assertEquals(200, one.call("DELETE", "/api/v1/nodes/lost", "").status());
+
+            Awaitility.await().atMost(Duration.ofSeconds(15)).until(revoked::ended);
+            assertEquals(
+                    201, one.call("POST", SECRETS, "{\"metadata\":{\"name\":\"new\"}}").status());
+            assertEquals(
+                    "new", bystander.await(1).getFirst().at("/object/metadata/name").asString());
+        }
+    }
+
+    /** A kubelet may register its Node again while its pods run. */
+    @Test
+    void podThatOutlivesItsNodeMayWatchUntilItIsDeleted() throws Exception {
+        var _ = other.overWire();
+        String token = watcherOn("lost");
+        assertEquals(200, one.call("DELETE", "/api/v1/nodes/lost", "").status());
+        other.catchUp();
+        try (var watch = watchWith(token)) {
+            assertEquals(200, watch.status);
+
+            assertEquals(200, one.call("DELETE", PODS + "/lost", "").status());
+
+            Awaitility.await().atMost(Duration.ofSeconds(15)).until(watch::ended);
+        }
+        try (var again = watchWith(token)) {
+            assertEquals(401, again.status);
+        }
+    }
+
+    /** Returns the token of a pod on a new node. Both have this name, and it may watch Secrets. */
+    private String watcherOn(String name) throws InterruptedException {
+        assertEquals(
+                201,
+                one.call(
+                                "POST",
+                                "/api/v1/nodes",
+                                "{\"metadata\":{\"name\":\"%s\"}}".formatted(name))
+                        .status());
+        String pod =
+                """
+                {"metadata":{"name":"%s"},"spec":{"serviceAccountName":"a","nodeName":"%1$s",
+                "containers":[{"name":"c","image":"i"}]}}"""
+                        .formatted(name);
+        assertEquals(201, one.call("POST", PODS, pod).status());
+        String binding =
+                """
+                {"metadata":{"name":"%s"},"roleRef":{"kind":"ClusterRole","name":"cluster-admin"},
+                "subjects":[{"kind":"ServiceAccount","namespace":"default","name":"a"}]}"""
+                        .formatted(name);
+        assertEquals(
+                201,
+                one.call("POST", "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", binding)
+                        .status());
+        one.catchUp();
+        other.catchUp();
+        return ask("{\"boundObjectRef\":{\"kind\":\"Pod\",\"apiVersion\":\"v1\",\"name\":\"%s\"}}"
+                        .formatted(name))
+                .text("/status/token");
+    }
+
+    private OpenWatch watchWith(String token) throws InterruptedException {
+        return other.watch(
+                SECRETS + "?watch=true", HttpHeaders.of("Authorization", "Bearer " + token));
     }
 }

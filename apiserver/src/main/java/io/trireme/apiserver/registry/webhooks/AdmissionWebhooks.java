@@ -8,6 +8,7 @@ import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.text.GoText;
 import io.trireme.apiserver.Derived;
+import io.trireme.apiserver.WaitingTime;
 import io.trireme.apiserver.registry.admission.AdmissionRequest;
 import io.trireme.apiserver.registry.admission.Reinvocation;
 import io.trireme.apiserver.registry.admission.RequestDocument;
@@ -161,7 +162,9 @@ public final class AdmissionWebhooks implements Reviewer, AutoCloseable {
         }
         var results = new ArrayList<Result>();
         var names = Thread.ofVirtual().name("admission-webhook-", 0).factory();
-        try (var threads = Executors.newThreadPerTaskExecutor(names)) {
+        // The calls have threads of their own, so their common wait counts once.
+        try (var _ = WaitingTime.start();
+                var threads = Executors.newThreadPerTaskExecutor(names)) {
             for (var result : threads.invokeAll(tasks)) {
                 results.add(result.get());
             }
@@ -230,7 +233,7 @@ public final class AdmissionWebhooks implements Reviewer, AutoCloseable {
         var review = new AdmissionReview(webhook.reviewVersion(), uids.get());
         var question = review.question(RequestDocument.of(write), write.object(), write.before());
         byte[] body;
-        try {
+        try (var _ = WaitingTime.start()) {
             body =
                     calls.post(
                             WebhookAddress.of(webhook.clientConfig()),
