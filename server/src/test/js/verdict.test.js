@@ -83,3 +83,18 @@ test("a server that sends no verdict is not judged", () => {
         "[unknown] Unknown Do not decide from this page.",
     ]);
 });
+
+test("a trireme command names a local cluster's directory, and another program's does not", () => {
+    const problems = ["trireme up", "kubectl get nodes"].map((command) => ({
+        id: "a",
+        severity: "error",
+        message: "down",
+        command,
+        machine: "",
+        runbook: "docs/runbooks/status.md#a",
+    }));
+
+    const shown = rows({ problems, commandOptions: "--dir /b" }).join(" ");
+
+    assert.deepEqual(shown.match(/{.*?}/g), ["{trireme up --dir /b}", "{kubectl get nodes}"]);
+});

@@ -28,6 +28,7 @@ import java.util.function.Function;
  * @param elected when the Raft leader's term began, if that is known
  * @param apiUrls finds the API of a server that has not reported it
  * @param local whether this is a local cluster
+ * @param commandOptions those with which a command finds it; empty if it needs none
  */
 record ClusterDocument(
         ClusterView view,
@@ -37,14 +38,16 @@ record ClusterDocument(
         Optional<String> nodeLoss,
         Optional<Instant> elected,
         Function<Member, Optional<String>> apiUrls,
-        boolean local) {
+        boolean local,
+        String commandOptions) {
     private static final String FIRST_RELEASE = "0.1.0";
 
     ObjectNode toJson(List<StatusSource> sources) {
         ObjectNode root = JsonNodeFactory.instance.objectNode();
         root.put("server", view.self())
                 .put("time", view.time().toString())
-                .put("clusterVersion", version.value());
+                .put("clusterVersion", version.value())
+                .put("commandOptions", commandOptions);
         root.putObject("quorum")
                 .put("available", view.hasQuorum())
                 .put("ageSeconds", Times.seconds(view.contactAge()))

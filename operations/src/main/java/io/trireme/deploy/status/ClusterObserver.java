@@ -188,7 +188,8 @@ final class ClusterObserver implements AutoCloseable {
                                 .leader()
                                 .flatMap(_ -> events.findElection(view.store().term())),
                         member -> apis.apply(member).map(api -> "https://" + api),
-                        own.isLocal())
+                        own.isLocal(),
+                        own.commandOptions())
                 .toJson(own.sources());
     }
 

@@ -2,6 +2,7 @@ package io.trireme.deploy.status;
 
 import com.google.common.base.Suppliers;
 
+import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.RunningBuild;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.config.SettingsReport;
@@ -37,6 +38,7 @@ public final class OwnReport {
     private final List<StatusSource> sources = new CopyOnWriteArrayList<>();
     private final OwnHealth health;
     private final boolean local;
+    private final String commandOptions;
     private final Supplier<Optional<RunningBuild>> build =
             Suppliers.memoizeWithExpiration(OwnReport::readBuild, Duration.ofSeconds(5));
     private volatile Supplier<String> notReady = () -> "the server is starting";
@@ -54,6 +56,11 @@ public final class OwnReport {
 
         this.health = health;
         this.local = Files.exists(config.pkiDir().resolveSibling("cluster.json"));
+        this.commandOptions =
+                local
+                        ? CommandHint.options(
+                                config.pkiDir().toAbsolutePath().normalize().getParent())
+                        : "";
         this.writeCounts = store.metrics().proposals().counts();
     }
 
@@ -73,6 +80,11 @@ public final class OwnReport {
     /** Whether this server belongs to a local cluster, whose layout is beside its keys. */
     boolean isLocal() {
         return local;
+    }
+
+    /** The options with which a command finds this local cluster; empty if it needs none. */
+    String commandOptions() {
+        return commandOptions;
     }
 
     List<StatusSource> sources() {

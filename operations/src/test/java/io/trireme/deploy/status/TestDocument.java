@@ -55,7 +55,8 @@ final class TestDocument {
                         Optional.empty(),
                         Optional.empty(),
                         member -> Optional.of("https://guessed-" + member.id()),
-                        local)
+                        local,
+                        "")
                 .toJson(sources);
     }
 

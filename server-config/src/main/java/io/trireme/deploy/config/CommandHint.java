@@ -16,8 +16,14 @@ public final class CommandHint {
      * is the default, so that a user who copies it does not start or delete another cluster.
      */
     public static String of(String arguments, Path cluster) {
+        String options = options(cluster);
+        return of(options.isEmpty() ? arguments : arguments + " " + options);
+    }
+
+    /** The options that name the local cluster in this absolute directory; none for the default. */
+    public static String options(Path cluster) {
         return cluster.equals(DefaultCluster.directory())
-                ? of(arguments)
-                : of(arguments + " --dir " + ShellText.quoted(cluster.toString()));
+                ? ""
+                : "--dir " + ShellText.quoted(cluster.toString());
     }
 }

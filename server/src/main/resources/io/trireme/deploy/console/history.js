@@ -4,7 +4,7 @@
 import { failureOf, read } from "./api.js";
 import { h } from "./dom.js";
 import { UNKNOWN, capitalized, clock, count } from "./format.js";
-import { panel, status, table } from "./parts.js";
+import { commandLine, panel, status, table } from "./parts.js";
 
 /** @import {Failure} from "./model.js" */
 /** @typedef {{since: string, gaps: {from: string, to: string}[]}} Coverage */
@@ -136,15 +136,16 @@ async function load(result, query, { token, changed }) {
 /**
  * @param {HistoryState} state
  * @param {number} now
+ * @param {string} [options] those with which a command finds this cluster
  */
-export function history({ filter, list, open }, now) {
+export function history({ filter, list, open }, now, options) {
     return h(
         "main.history",
         {},
         filterForm(filter),
         panel("changes", filter.deleted ? "Deleted" : "Changed", null, ...changes(list, open, now)),
         open
-            ? panel("versions", label(open.target), null, ...versions(open, now))
+            ? panel("versions", label(open.target), null, ...versions(open, now, options))
             : panel("versions", "Versions", null, h("p.empty", {}, "Choose an object.")),
     );
 }
@@ -233,14 +234,15 @@ function changes({ value, failure }, open, now) {
 /**
  * @param {NonNullable<HistoryState["open"]>} open
  * @param {number} now
+ * @param {string | undefined} options
  */
-function versions({ target, value, failure }, now) {
+function versions({ target, value, failure }, now, options) {
     if (!value) {
         return [pending(failure)];
     }
     return [
         value.versions.at(-1)?.action === "deleted" &&
-            h("p.note", {}, "Bring it back with ", h("code", {}, undeleteCommand(target))),
+            h("p.note", {}, "Bring it back with ", commandLine(undeleteCommand(target), options)),
         value.statusOnly > 0
             ? h("p.note", {}, `Left out: ${count(value.statusOnly, "system change")}.`)
             : value.versions.length === 0 && h("p.empty", {}, "It has not changed."),

@@ -56,6 +56,7 @@
  * @property {{health: string, title: string, detail: string}} [verdict] a server of 0.4.0 has none
  * @property {{answer: string, title: string, detail: string}} [stop] whether a server may be stopped
  * @property {Problem[]} problems
+ * @property {string} [commandOptions] those with which a `trireme` command finds this cluster
  * @property {{ active: boolean, text: string } | null} [operation]
  * @property {{usedBytes: number | null, quotaBytes: number | null, full: boolean}} store
  * @property {{scheduled: boolean, last: string | null, server: string | null,

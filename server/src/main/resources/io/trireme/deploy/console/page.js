@@ -28,7 +28,10 @@ export function pageOf(state, time) {
     if (state.history) {
         return {
             title: "History · Trireme",
-            children: [banner(state, snapshot), history(state.history, Date.now())],
+            children: [
+                banner(state, snapshot),
+                history(state.history, Date.now(), snapshot?.cluster.commandOptions),
+            ],
         };
     }
     const right = "get /trireme/v1/cluster";

@@ -160,3 +160,13 @@ export function table(columns, rows) {
     );
     return h("table", {}, h("thead", {}, h("tr", {}, head)), h("tbody", {}, body));
 }
+
+/**
+ * A command to copy. Without the cluster's options, `trireme` could change another cluster.
+ * @param {string} command
+ * @param {string | undefined} options
+ */
+export function commandLine(command, options) {
+    const complete = options && command.startsWith("trireme ") ? `${command} ${options}` : command;
+    return h("code", {}, complete);
+}

@@ -2,7 +2,7 @@
 
 import { h } from "./dom.js";
 import { capitalized, duration } from "./format.js";
-import { icon, status, withCode } from "./parts.js";
+import { commandLine, icon, status, withCode } from "./parts.js";
 
 /** @import {Problem, Snapshot, State, Tone} from "./model.js" */
 /** @typedef {{tone: Tone, title: string, detail: string}} Answer */
@@ -65,19 +65,22 @@ export function summary(state, snapshot) {
         answer("maintenance", "Can I take a server down now?", maintenance(snapshot)),
         operation && h("p.advice", { id: "operation" }, status("warning", capitalized(operation))),
         (stale || !cluster.quorum.available) && connection(state, snapshot),
-        problems.map(problem),
+        problems.map((one) => problem(one, cluster.commandOptions)),
     );
 }
 
-/** @param {Problem} one */
-function problem({ severity, message, command, machine, runbook }) {
+/**
+ * @param {Problem} one
+ * @param {string | undefined} options
+ */
+function problem({ severity, message, command, machine, runbook }, options) {
     const href = `/trireme/console/${runbook.replace(/^docs\/|\.md/g, "")}`;
     return h(
         "div.advice.problem",
         {},
         h("p", {}, status(severity === "error" ? "bad" : "warning", message)),
         h("a", { href, target: "_blank" }, "Runbook"),
-        command && h("p.command", {}, h("code", {}, command), machine && ` on ${machine}`),
+        command && h("p.command", {}, commandLine(command, options), machine && ` on ${machine}`),
     );
 }
 
