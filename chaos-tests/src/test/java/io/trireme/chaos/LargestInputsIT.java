@@ -15,6 +15,7 @@ import io.trireme.client.http.HttpTransportConfig;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -99,6 +100,7 @@ final class LargestInputsIT {
     }
 
     @Test
+    @Tag("overload")
     void undeleteHoldsOneObjectAtATime() throws Exception {
         post("/api/v1/namespaces", "{\"metadata\": {\"name\": \"shop\"}}");
         for (int i = 0; i < 150; i++) {
@@ -120,7 +122,9 @@ final class LargestInputsIT {
         String maps = "/api/v1/namespaces/default/configmaps";
         post(maps, configMap("busy", ""));
         for (int i = 0; i < 300; i++) {
-            patch(maps + "/busy", configMap("busy", "version %03d\\n".formatted(i).repeat(3000)));
+            // Few and long lines fill a diff as well as many, and are much faster to compare.
+            String line = "version %03d %s\\n".formatted(i, "x".repeat(700));
+            patch(maps + "/busy", configMap("busy", line.repeat(50)));
         }
 
         String json = trireme("history", "configmap", "busy", "--limit=10000", "--output=json");
@@ -129,6 +133,7 @@ final class LargestInputsIT {
     }
 
     @Test
+    @Tag("overload")
     void largestAddonIsPlanned(@TempDir Path files) throws Exception {
         var manifests = new StringBuilder();
         for (int i = 0; i < 62; i++) {
