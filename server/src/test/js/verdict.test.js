@@ -91,7 +91,7 @@ test("a trireme command names a local cluster's directory, and another program's
         message: "down",
         command,
         machine: "",
-        runbook: "docs/runbooks/status.md#a",
+        runbook: "docs/runbooks/status.md#server-down",
     }));
 
     const shown = rows({ problems, commandOptions: "--dir /b" }).join(" ");
