@@ -31,7 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Real nodes of release 0.2.0 get this build. Each test builds on the one before. */
+/** Real nodes of release 0.4.0 get this build. Each test builds on the one before. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("upgrade")
@@ -88,7 +88,7 @@ final class AgentUpgradeIT {
     @BeforeAll
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
     static void runPodsOnTheRelease() throws Exception {
-        nodes = RealNodes.up(Release.SECOND.require(), 1, NODES.size());
+        nodes = RealNodes.up(Release.FOURTH.require(), 1, NODES.size());
         upgraded = nodes.cluster().with(TriremeScript.require());
         namespace = TestNamespace.create(nodes);
         namespace.create(DATABASE);
@@ -184,7 +184,7 @@ final class AgentUpgradeIT {
         long before = residentKibWhenIdle("node-1-agent");
         long after = residentKibWhenIdle("node-2-agent");
 
-        String sizes = "idle agent: %d KiB in 0.2.0, %d KiB now".formatted(before, after);
+        String sizes = "idle agent: %d KiB in 0.4.0, %d KiB now".formatted(before, after);
         System.out.println(sizes);
         assertTrue(after <= before * 1.1, sizes);
     }
