@@ -4,6 +4,7 @@ import io.trireme.api.GroupResource;
 
 import tools.jackson.databind.node.ObjectNode;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -15,13 +16,31 @@ import java.util.stream.Stream;
  */
 public interface ObjectReader {
     /**
-     * Parses each object when the stream reaches it. A tree takes many times the heap that the
-     * server reserves for its object, so keep only what you need of a resource that can be large.
+     * For resources with few objects; prefer {@link #stream} for the others.
      *
      * @param namespace empty means every namespace, and is right for cluster-scoped resources
      * @return in key order
      */
-    Stream<ObjectNode> stream(GroupResource resource, String namespace);
+    List<ObjectNode> list(GroupResource resource, String namespace);
+
+    /**
+     * As {@link #list}, but parses each object when the stream reaches it. A tree takes many times
+     * the heap that the server reserves for its object, so keep only what you need of it.
+     */
+    default Stream<ObjectNode> stream(GroupResource resource, String namespace) {
+        return list(resource, namespace).stream();
+    }
+
+    /** The first objects of {@link #list}; others are not read. */
+    default List<ObjectNode> first(int countMax, GroupResource resource, String namespace) {
+        return stream(resource, namespace).limit(countMax).toList();
+    }
+
+    /** The objects of {@link #list} whose label has this value. Others are not read. */
+    default List<ObjectNode> labelled(
+            GroupResource resource, String namespace, String label, String value) {
+        return labelled(resource, namespace, label, Set.of(value)).toList();
+    }
 
     /** The objects of {@link #stream} whose label has one of these values. Others are not read. */
     default Stream<ObjectNode> labelled(

@@ -117,7 +117,7 @@ public final class RbacIndex implements AutoCloseable {
     }
 
     private List<ObjectNode> list(String plural) {
-        return objects.stream(resource(plural), "").toList();
+        return objects.list(resource(plural), "");
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.trireme.apiserver.registry.object.StoredObject;
 
 import tools.jackson.databind.node.ObjectNode;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,6 +21,11 @@ record CacheReader(Map<GroupResource, WatchCache> caches, ParsedObjects parsed)
     /** Admission reads these for every pod, and authentication for every ServiceAccount token. */
     private static final Set<GroupResource> OFTEN_READ =
             Set.of(new GroupResource("", "namespaces"), new GroupResource("", "serviceaccounts"));
+
+    @Override
+    public List<ObjectNode> list(GroupResource resource, String namespace) {
+        return stream(resource, namespace).toList();
+    }
 
     @Override
     public Stream<ObjectNode> stream(GroupResource resource, String namespace) {

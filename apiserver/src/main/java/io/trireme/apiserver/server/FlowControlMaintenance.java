@@ -65,13 +65,12 @@ final class FlowControlMaintenance implements AutoCloseable {
                         leader.getAsBoolean()
                                 && synced.getAsBoolean()
                                 && conditions.write(
-                                        objects.stream(FlowConfig.SCHEMAS, "").toList(), stored()));
+                                        objects.list(FlowConfig.SCHEMAS, ""), stored()));
     }
 
     private FlowConfig stored() {
         return new FlowConfig(
-                objects.stream(FlowConfig.SCHEMAS, "").toList(),
-                objects.stream(FlowConfig.LEVELS, "").toList());
+                objects.list(FlowConfig.SCHEMAS, ""), objects.list(FlowConfig.LEVELS, ""));
     }
 
     private void afterEachChange(String name, Task task) {

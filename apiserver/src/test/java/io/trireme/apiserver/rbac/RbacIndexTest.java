@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 final class RbacIndexTest implements ObjectReader {
     private final Map<String, Map<String, ObjectNode>> stored = new HashMap<>();
@@ -157,9 +156,9 @@ final class RbacIndexTest implements ObjectReader {
     }
 
     @Override
-    public Stream<ObjectNode> stream(GroupResource resource, String namespace) {
+    public List<ObjectNode> list(GroupResource resource, String namespace) {
         reads += objects(resource.resource()).size();
-        return all(resource.resource()).stream();
+        return all(resource.resource());
     }
 
     @Override

@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 
 /**
  * Keeps objects by resource, namespace and name; answers create, update, get and a silent watch.
@@ -64,11 +63,12 @@ public final class FakeObjects implements ObjectReader, ApiHandler {
     }
 
     @Override
-    public Stream<ObjectNode> stream(GroupResource resource, String namespace) {
+    public List<ObjectNode> list(GroupResource resource, String namespace) {
         String prefix = resource + " " + (namespace.isEmpty() ? "" : namespace + " ");
         return objects.entrySet().stream()
                 .filter(entry -> entry.getKey().startsWith(prefix))
-                .map(Map.Entry::getValue);
+                .map(Map.Entry::getValue)
+                .toList();
     }
 
     @Override

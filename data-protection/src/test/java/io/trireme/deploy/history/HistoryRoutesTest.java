@@ -37,7 +37,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.stream.Stream;
 
 /** The turns of history's readers while two clients do not read their plans. */
 @Timeout(60)
@@ -166,8 +165,8 @@ final class HistoryRoutesTest implements ObjectReader {
     }
 
     @Override
-    public Stream<ObjectNode> stream(GroupResource resource, String namespace) {
-        return Stream.empty();
+    public List<ObjectNode> list(GroupResource resource, String namespace) {
+        return List.of();
     }
 
     @Override

@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 final class UndeletePlannerTest {
     private static final String SHOP = "core/namespaces/shop";
@@ -47,7 +46,7 @@ final class UndeletePlannerTest {
         var reader =
                 new ObjectReader() {
                     @Override
-                    public Stream<ObjectNode> stream(GroupResource resource, String namespace) {
+                    public List<ObjectNode> list(GroupResource resource, String namespace) {
                         throw new UnsupportedOperationException();
                     }
 

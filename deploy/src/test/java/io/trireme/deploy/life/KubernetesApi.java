@@ -36,7 +36,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * A model of the API for ConfigMaps and Secrets. It checks fences and resource versions, and
@@ -166,11 +165,10 @@ record KubernetesApi(Store store) implements ApiHandler, ObjectReader {
     }
 
     @Override
-    public Stream<ObjectNode> stream(GroupResource resource, String namespace) {
+    public List<ObjectNode> list(GroupResource resource, String namespace) {
         return read(
                 KeyRange.prefix(Bytes.utf8(StorageKeys.prefix(resource, namespace))),
-                Consistency.SERIALIZABLE)
-                .stream();
+                Consistency.SERIALIZABLE);
     }
 
     @Override

@@ -22,15 +22,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 final class BuiltInApiServiceTest {
     /** A cache with at most one APIService, and an API server that notes the calls. */
     private record Cluster(Optional<ObjectNode> stored, List<String> calls)
             implements ObjectReader, ApiTransport {
         @Override
-        public Stream<ObjectNode> stream(GroupResource resource, String namespace) {
-            return stored.stream();
+        public List<ObjectNode> list(GroupResource resource, String namespace) {
+            return stored.stream().toList();
         }
 
         @Override

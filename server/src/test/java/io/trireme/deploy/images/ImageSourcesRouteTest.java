@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** The pod {@code ns/new} on node {@code n0} needs an image. The servers' nodes are n2 and n3. */
 final class ImageSourcesRouteTest implements ObjectReader {
@@ -33,10 +32,11 @@ final class ImageSourcesRouteTest implements ObjectReader {
     private String image = "app:1";
 
     @Override
-    public Stream<ObjectNode> stream(GroupResource resource, String namespace) {
+    public List<ObjectNode> list(GroupResource resource, String namespace) {
         return objects.entrySet().stream()
                 .filter(one -> one.getKey().startsWith(resource.resource() + "/" + namespace + "/"))
-                .map(Map.Entry::getValue);
+                .map(Map.Entry::getValue)
+                .toList();
     }
 
     @Override

@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 
 final class NodeLossExplainerTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -340,9 +339,9 @@ final class NodeLossExplainerTest {
         }
 
         @Override
-        public Stream<ObjectNode> stream(GroupResource resource, String namespace) {
+        public List<ObjectNode> list(GroupResource resource, String namespace) {
             passes.merge(resource.resource(), 1, Integer::sum);
-            return byResource.getOrDefault(resource.resource(), List.of()).stream();
+            return byResource.getOrDefault(resource.resource(), List.of());
         }
 
         @Override

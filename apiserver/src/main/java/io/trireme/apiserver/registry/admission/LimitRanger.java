@@ -61,7 +61,7 @@ public final class LimitRanger implements Admission {
     private List<ObjectNode> ranges(AdmissionRequest request) {
         return request.before().filter(ObjectMeta::deleting).isPresent()
                 ? List.of()
-                : cached.stream(RANGES, request.namespace()).toList();
+                : cached.list(RANGES, request.namespace());
     }
 
     /** As Kubernetes prints several errors: each once, in brackets. */

@@ -120,7 +120,7 @@ public final class PodPriority implements Admission {
         if (!isDefault(wanted)) {
             return;
         }
-        for (var one : cached.stream(CLASSES, "").toList()) {
+        for (var one : cached.list(CLASSES, "")) {
             String name = ObjectMeta.name(one);
             if (isDefault(one) && !name.equals(ObjectMeta.name(wanted))) {
                 throw Failures.forbidden(

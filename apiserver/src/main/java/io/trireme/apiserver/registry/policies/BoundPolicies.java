@@ -85,7 +85,7 @@ final class BoundPolicies<P> implements AutoCloseable {
         var all = around.cached().stream(bindings, "").map(Binding::of).toList();
         var next = new HashMap<String, Policy<P>>();
         var found = new ArrayList<InForce<P>>();
-        for (var object : around.cached().stream(policies, "").toList()) {
+        for (var object : around.cached().list(policies, "")) {
             String name = Fields.text(object, "metadata", "name");
             var own = all.stream().filter(one -> one.policy().equals(name)).toList();
             if (!own.isEmpty()) {

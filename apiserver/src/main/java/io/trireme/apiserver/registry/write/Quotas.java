@@ -126,7 +126,7 @@ public final class Quotas {
         return new RelatedObjects(
                 name -> find(CLASSES, "", name),
                 name -> find(PODS, namespace, name),
-                () -> cached.stream(CLAIMS, namespace).toList());
+                () -> cached.list(CLAIMS, namespace));
     }
 
     private Optional<ObjectNode> find(GroupResource resource, String namespace, String name) {
