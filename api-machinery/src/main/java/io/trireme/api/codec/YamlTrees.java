@@ -31,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 
 /**
@@ -57,6 +56,9 @@ public final class YamlTrees {
     private int nodes;
     private int aliasedNodes;
 
+    /** The line of the last value that was begun. */
+    private int lastLine = 1;
+
     /** A value and how many values are in it. */
     private record Built(JsonNode value, int nodes) {}
 
@@ -77,17 +79,30 @@ public final class YamlTrees {
         // Kubernetes recognizes UTF-16 only by its byte order mark.
         boolean unmarked = body.length > 1 && (body[0] == 0 || body[1] == 0);
         String text = unmarked ? new String(body, StandardCharsets.UTF_8) : TextFiles.decode(body);
-        return read(text, YamlTrees::firstDocument);
+        YamlTrees trees = new YamlTrees(YamlTabs.toSpaces(text));
+        try {
+            return new ParsedTree(trees.firstDocument(), trees.duplicates.list());
+        } catch (MarkedYAMLException refused) {
+            throw Json.malformed(YamlFaults.describe(refused));
+        } catch (YAMLException refused) {
+            throw malformed("control characters are not allowed");
+        }
     }
 
     /**
      * As {@link #parse}, for a configuration file: it may be UTF-16 without a byte order mark, and
-     * {@link StrayBlanks} and a second document that is not empty are errors.
+     * {@link StrayBlanks} and a second document that is not empty are errors. Each error names its
+     * line.
      */
     public static ParsedTree parseFile(byte[] file) {
         String text = TextFiles.decode(file);
         rejectStrayBlanks(text);
-        return read(text, YamlTrees::onlyDocument);
+        YamlTrees trees = new YamlTrees(YamlTabs.toSpaces(text));
+        try {
+            return new ParsedTree(trees.onlyDocument(), trees.duplicates.list());
+        } catch (YAMLException | ApiStatusException refused) {
+            throw malformed(trees.describe(refused, text));
+        }
     }
 
     /**
@@ -102,12 +117,11 @@ public final class YamlTrees {
         YamlTrees trees = new YamlTrees(YamlTabs.toSpaces(text));
         trees.mappings = lines;
         var documents = new ArrayList<ObjectNode>();
-        int line = 1;
         try {
             trees.parser.getEvent();
             while (!trees.parser.checkEvent(Event.ID.StreamEnd)) {
                 trees.parser.getEvent();
-                line = trees.parser.peekEvent().getStartMark().getLine() + 1;
+                int line = trees.parser.peekEvent().getStartMark().getLine() + 1;
                 JsonNode value = trees.value(trees.parser.getEvent(), 0);
                 trees.parser.getEvent();
                 if (!trees.duplicates.list().isEmpty()) {
@@ -115,22 +129,27 @@ public final class YamlTrees {
                 } else if (value instanceof ObjectNode document) {
                     documents.add(document);
                 } else if (!value.isNull()) {
-                    throw malformed("the document is not a mapping");
+                    throw malformed("line " + line + ": the document is not a mapping");
                 }
             }
             return documents;
-        } catch (MarkedYAMLException refused) {
-            throw Json.malformed(YamlFaults.describeExactly(refused));
-        } catch (ReaderException refused) {
-            int first = text.indexOf(refused.getCodePoint());
-            throw Json.malformed(
-                    "line %d: control characters are not allowed"
-                            .formatted(text.substring(0, first + 1).lines().count()));
-        } catch (ApiStatusException refused) {
-            String reason = refused.getMessage().replaceFirst("^yaml: ", "");
-            throw Json.malformed(
-                    reason.startsWith("line ") ? reason : "line " + line + ": " + reason);
+        } catch (YAMLException | ApiStatusException refused) {
+            throw Json.malformed(trees.describe(refused, text));
         }
+    }
+
+    /** Describes a fault of a file, beginning with the line that an editor shows. */
+    private String describe(RuntimeException fault, String text) {
+        if (fault instanceof MarkedYAMLException marked) {
+            return YamlFaults.describeExactly(marked);
+        }
+        if (fault instanceof ReaderException refused) {
+            int first = text.indexOf(refused.getCodePoint());
+            return "line %d: control characters are not allowed"
+                    .formatted(text.substring(0, first + 1).lines().count());
+        }
+        String reason = fault.getMessage().replaceFirst("^yaml: ", "");
+        return reason.startsWith("line ") ? reason : "line " + lastLine + ": " + reason;
     }
 
     private static void rejectStrayBlanks(String text) {
@@ -154,17 +173,6 @@ public final class YamlTrees {
         } catch (YAMLException | ApiStatusException _) {
             // These are not errors of syntax. Reading the file reports them.
             return Optional.empty();
-        }
-    }
-
-    private static ParsedTree read(String text, Function<YamlTrees, JsonNode> document) {
-        YamlTrees trees = new YamlTrees(YamlTabs.toSpaces(text));
-        try {
-            return new ParsedTree(document.apply(trees), trees.duplicates.list());
-        } catch (MarkedYAMLException refused) {
-            throw Json.malformed(YamlFaults.describe(refused));
-        } catch (YAMLException refused) {
-            throw malformed("control characters are not allowed");
         }
     }
 
@@ -205,6 +213,7 @@ public final class YamlTrees {
     }
 
     private JsonNode value(Event event, int depth) {
+        lastLine = event.getStartMark().getLine() + 1;
         if (depth > Json.DEPTH_MAX) {
             throw Json.malformed(Json.TOO_DEEP);
         }

@@ -2,6 +2,7 @@ package io.trireme.api.codec;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -9,6 +10,7 @@ import io.trireme.api.status.ApiStatusException;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class YamlFileTest {
@@ -36,6 +38,23 @@ final class YamlFileTest {
         assertEquals(
                 "yaml: line 3: the file has a second document, but must have only one",
                 failure.status().message());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    1 | a: b: c
+                    1 | a: 'open
+                    3 | a:;  b: 1; c: 2
+                    2 | a: 1;b: *unknown
+                    """)
+    void errorNamesTheLineThatAnEditorShows(int line, String lines) {
+        var failure = assertThrows(ApiStatusException.class, () -> read(lines.replace(';', '\n')));
+
+        assertTrue(
+                failure.getMessage().startsWith("yaml: line " + line + ": "), failure::getMessage);
     }
 
     @Test
