@@ -12,6 +12,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.api.codec.Json;
+import io.trireme.deploy.addons.AddonRoutes;
+import io.trireme.deploy.addons.Change;
+import io.trireme.deploy.addons.ManifestFiles;
+import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.helm.Helm;
 
@@ -23,11 +28,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 import tools.jackson.databind.JsonNode;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
@@ -237,7 +244,9 @@ final class ChartsIT {
         addNotes(0, "stored", "--set=password=first", "--set=debug=false");
         assertFalse(deployment("stored").path("spec").toString().contains("SKIP_LOGIN"));
 
-        cluster.addon(0, "remove", "stored", "--yes");
+        assertContains(
+                "keep configmap stored/pre-upgrade",
+                cluster.addon(0, "remove", "stored", "--yes").replaceAll(" +", " "));
         assertFalse(
                 cluster.exists(maps("stored") + "notes")
                         || cluster.exists(maps("stored") + "pre-delete"));
@@ -256,6 +265,30 @@ final class ChartsIT {
         assertTrue(cluster.exists(maps("halted") + "pre-delete"));
     }
 
+    /** The requests of a command that looked for the CRD before another program created it. */
+    @Test
+    void definitionThatAnotherProgramHasJustInstalledIsSkipped() throws Exception {
+        String definition =
+                Files.readString(Path.of("src/test/resources/charts/shop/crds/carts.yaml"))
+                        .replace("example.com", "example.org");
+        String manifests =
+                ManifestFiles.read(new ByteArrayInputStream(definition.getBytes(UTF_8)))
+                        .pack("late");
+        var change =
+                Change.add("late", "chart late 1", manifests, false)
+                        .with(Change.HELM_NAMESPACE, "late");
+        String path = CARTS.replace("example.com", "example.org");
+        cluster.create(path.replace("carts.example.org", ""), definition);
+
+        byte[] plan = cluster.client().send(AdminClient.jsonPost(AddonRoutes.PLAN, change));
+        var submission = new Change.Submission(change, "", UUID.randomUUID().toString());
+        cluster.client().send(AdminClient.jsonPost(AddonRoutes.ADDONS, submission));
+
+        assertEquals("skip", Json.parse(plan).at("/steps/0/action").asString());
+        eventually().until(() -> cluster.addon(0, "list").contains("late: Helm has not finished"));
+        assertFalse(cluster.get(path).toString().contains("trireme.io/addon"));
+    }
+
     @Test
     void badInputNamesItsCauseAndChangesNothing() throws Exception {
         Path tab = Files.writeString(directory.resolve("tab.yaml"), "extra:\n\ta: b\n");
@@ -267,6 +300,8 @@ final class ChartsIT {
         }
         assertRejected(78, "has version 1.0.0, not 2", "--version=2");
         assertRejected(78, "tab.yaml: line 2", "-f=" + tab);
+        assertRejected(
+                78, "--regenerate secret/logn: the chart has no", "--regenerate=secret/logn");
         assertRejected(78, "are empty", "-f=" + empty);
         assertRejected(2, "either FILE|DIR or --chart", "a.yaml");
         assertContains(

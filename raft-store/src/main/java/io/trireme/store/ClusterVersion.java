@@ -24,6 +24,9 @@ public record ClusterVersion(int value) implements Comparable<ClusterVersion> {
     /** The claims of deleted Nodes are compacted into shared ConfigMaps. */
     public static final ClusterVersion REVOKED_NODES = new ClusterVersion(4);
 
+    /** An add-on's objects may be handed over to a Helm release. */
+    public static final ClusterVersion HELM_HANDOVER = new ClusterVersion(4);
+
     /** The lowest version that this build can run at. */
     public static final ClusterVersion OLDEST = INITIAL;
 

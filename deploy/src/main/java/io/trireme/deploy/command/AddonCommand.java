@@ -61,17 +61,9 @@ public final class AddonCommand extends CommandGroup {
                     boolean deleteData,
             @Mixin AddonOptions options)
             throws IOException, InterruptedException {
-        if (source.asksForVersion()) {
-            spec.commandLine().printVersionHelp(out());
-            return 0;
-        }
         options.requireValid();
         source.requireValid();
-        if (source.isChart()) {
-            return source.addChart(cluster, options, !noValidate, deleteData);
-        }
-        return options.run(
-                cluster, source.readFiles(cluster, deleteData).with(Change.VALIDATE, !noValidate));
+        return source.add(cluster, options, !noValidate, deleteData);
     }
 
     @Command(
@@ -81,14 +73,13 @@ public final class AddonCommand extends CommandGroup {
     void list(@Mixin ReportFormat output) throws IOException, InterruptedException {
         PrintWriter out = out();
         try (var client = cluster.client()) {
-            var listing =
-                    Retry.call(() -> client.get(AddonRoutes.ADDONS, AddonRoutes.Listing.class));
+            List<AddonStatus> addons = AddonOptions.list(client);
             if (output.isJson()) {
-                output.print(out, listing);
-            } else if (listing.addons().isEmpty()) {
+                output.print(out, new AddonRoutes.Listing(addons));
+            } else if (addons.isEmpty()) {
                 out.println("The cluster has no add-ons.");
             } else {
-                print(listing.addons(), out);
+                print(addons, out);
             }
             out.flush();
         }
@@ -99,22 +90,13 @@ public final class AddonCommand extends CommandGroup {
         rows.add(List.of("NAME", "STATE", "OBJECTS", "SOURCE"));
         var details = new ArrayList<String>();
         for (AddonStatus addon : addons) {
+            String name = addon.name();
             String state = addon.phase().name().toLowerCase(Locale.ROOT);
-            rows.add(
-                    List.of(
-                            addon.name(),
-                            state,
-                            Integer.toString(addon.objects()),
-                            addon.source()));
-            addon.findings().forEach(one -> details.add(addon.name() + ": " + one.describe()));
-            addon.kept()
-                    .forEach(
-                            one ->
-                                    details.add(
-                                            addon.name()
-                                                    + ": "
-                                                    + one
-                                                    + " was kept; --delete-data deletes it"));
+            rows.add(List.of(name, state, Integer.toString(addon.objects()), addon.source()));
+            addon.findings().forEach(one -> details.add(name + ": " + one.describe()));
+            for (String kept : addon.kept()) {
+                details.add(name + ": " + kept + " was kept; --delete-data deletes it");
+            }
         }
         out.print(StatusTable.table(rows));
         if (!details.isEmpty()) {
@@ -151,13 +133,14 @@ public final class AddonCommand extends CommandGroup {
         }
         options.requireValid();
         try (var client = cluster.client(AddonOptions.VALIDATION_TIMEOUT)) {
+            Change removal = Change.remove(name, keepObjects, deleteData);
             var chart = AddonOptions.find(client, name).filter(AddonStatus::fromChart);
-            if (chart.isPresent() && !keepObjects) {
-                return new ChartChange(client, options, name, Optional.empty())
-                        .remove(cluster, chart.get(), deleteData, hooks.orElse(deleteData));
+            if (chart.isEmpty() || keepObjects) {
+                return options.run(cluster, client, removal);
             }
+            return new ChartChange(client, options, name, Optional.empty())
+                    .remove(cluster, chart.get().source(), removal, hooks.orElse(deleteData));
         }
-        return options.run(cluster, Change.remove(name, keepObjects, deleteData));
     }
 
     @Command(
@@ -209,7 +192,10 @@ public final class AddonCommand extends CommandGroup {
         replicas.ifPresent(value -> given.put(IngressAddon.REPLICAS, value.strip()));
         external.ifPresent(value -> given.put(IngressAddon.EXTERNAL, value ? "true" : ""));
         readTimeout.ifPresent(value -> given.put(IngressAddon.READ_TIMEOUT, value.strip()));
-        return options.run(cluster, Change.enable(name, given));
+        options.requireValid();
+        try (var client = cluster.client()) {
+            return options.run(cluster, client, Change.enable(name, given));
+        }
     }
 
     @Command(

@@ -1,10 +1,12 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.addons.AddonRoutes;
+import io.trireme.deploy.addons.AddonRoutes.Context;
 import io.trireme.deploy.addons.AddonRoutes.Listing;
 import io.trireme.deploy.addons.AddonStatus;
 import io.trireme.deploy.addons.AddonStatus.Finding;
 import io.trireme.deploy.addons.AddonStatus.Phase;
+import io.trireme.deploy.addons.Addons;
 import io.trireme.deploy.addons.Change;
 import io.trireme.deploy.addons.IngressAddon;
 import io.trireme.deploy.admin.AdminClient;
@@ -22,11 +24,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The options and the course of a command that changes an add-on. */
 final class AddonOptions {
     /** A dry run waits for webhooks, and large CRDs take seconds each. */
     static final Duration VALIDATION_TIMEOUT = Duration.ofMinutes(1);
+
+    private static final Duration POLL = Duration.ofMillis(100);
 
     @Mixin private ChangeOptions options;
     @Mixin private Prompt prompt;
@@ -59,69 +64,54 @@ final class AddonOptions {
         return timeout.isZero() ? Duration.ofMinutes(5) : timeout;
     }
 
-    static AddonRoutes.Context context(AdminClient client, String addon)
+    static Context context(AdminClient client, String addon)
             throws IOException, InterruptedException {
-        return Retry.call(
-                () ->
-                        client.post(
-                                AddonRoutes.CONTEXT,
-                                new AddonRoutes.Named(addon),
-                                AddonRoutes.Context.class));
+        Addons.requireValidName(addon);
+        var named = new AddonRoutes.Named(addon);
+        return Retry.call(() -> client.post(AddonRoutes.CONTEXT, named, Context.class));
     }
 
-    /** Prints the plan, asks, stores the change and waits for it. Returns the exit code. */
-    int run(ClusterTarget cluster, Change change) throws IOException, InterruptedException {
-        options.requireValid();
-        try (AdminClient client = cluster.client();
-                AdminClient patient = cluster.client(VALIDATION_TIMEOUT)) {
-            Change.Plan plan = plan(change.flag(Change.VALIDATE) ? patient : client, change);
-            return run(
-                    cluster,
-                    change,
-                    plan,
-                    () -> {
-                        String version = submit(client, change, plan.version());
-                        Consumer<String> out = options.noWait ? display::result : display::progress;
-                        out.accept(
-                                "Stored. The cluster goes on if you close this terminal; see `%s`."
-                                        .formatted(cluster.hint("addon list")));
-                        return version;
-                    });
+    /** Runs a change that the servers carry out alone. */
+    int run(ClusterTarget cluster, AdminClient client, Change change)
+            throws IOException, InterruptedException {
+        Change.Plan plan = plan(client, change);
+        String version = plan.version();
+        if (confirm(cluster, change, plan)) {
+            version = submit(client, change, version);
+            Consumer<String> out = options.noWait ? display::result : display::progress;
+            out.accept(
+                    "Stored. The cluster goes on if you close this terminal; see `%s`."
+                            .formatted(cluster.hint("addon list")));
         }
+        return finish(client, change, plan, version);
     }
 
-    /**
-     * @param work carries out the plan, and returns the add-on's new version
-     */
-    int run(
-            ClusterTarget cluster,
-            Change change,
-            Change.Plan plan,
-            Wait.Attempt<String, IOException> work)
-            throws IOException, InterruptedException {
-        try (AdminClient client = cluster.client()) {
-            display.result("Cluster: " + cluster.name());
-            print(change, plan);
-            boolean invalid =
-                    plan.steps().stream()
-                            .anyMatch(step -> step.action().equals(Change.Step.INVALID));
-            if (invalid) {
-                display.result("The plan has invalid objects. Nothing was changed.");
-            }
-            if (options.dryRun || invalid) {
-                display.report(new Report(plan, Optional.empty()));
-                return invalid ? 1 : 0;
-            }
-            String version = plan.version();
-            if (plan.needed()) {
-                prompt.require("Apply this to " + cluster.name() + "?");
-                version = work.run();
-            }
-            Optional<AddonStatus> last =
-                    options.noWait ? find(client, change.name()) : follow(client, change, version);
-            display.report(new Report(plan, last));
-            return options.noWait ? 0 : conclude(client, change, last);
+    /** Prints the plan, asks, and returns whether to carry it out. */
+    boolean confirm(ClusterTarget cluster, Change change, Change.Plan plan) throws IOException {
+        display.result("Cluster: " + cluster.name());
+        print(change, plan);
+        if (plan.invalid()) {
+            display.result("The plan has invalid objects. Nothing was changed.");
+        } else if (plan.needed() && !options.dryRun) {
+            prompt.require("Apply this to " + cluster.name() + "?");
+            return true;
         }
+        return false;
+    }
+
+    /** Waits for the result of the add-on's version, and returns the exit code. */
+    int finish(AdminClient client, Change change, Change.Plan plan, String version)
+            throws IOException, InterruptedException {
+        if (options.dryRun || plan.invalid()) {
+            display.report(new Report(plan, Optional.empty()));
+            return plan.invalid() ? 1 : 0;
+        }
+        Optional<AddonStatus> last =
+                options.noWait
+                        ? find(client, change.name())
+                        : follow(client, change, version, timeout);
+        display.report(new Report(plan, last));
+        return options.noWait ? 0 : conclude(client, change, last);
     }
 
     static Change.Plan plan(AdminClient client, Change change)
@@ -142,20 +132,13 @@ final class AddonOptions {
         display.result(
                 plan.needed()
                         ? "Plan: %s the add-on %s".formatted(action, change.name())
-                        : "The cluster already has this change of the add-on "
-                                + change.name()
-                                + ".");
+                        : "The cluster already has this change of the add-on %s."
+                                .formatted(change.name()));
         if (!plan.steps().isEmpty()) {
-            List<List<String>> rows =
+            var rows =
                     plan.steps().stream()
-                            .map(
-                                    step ->
-                                            List.of(
-                                                    "  " + step.action(),
-                                                    step.object(),
-                                                    step.remark()))
-                            .toList();
-            display.result(StatusTable.table(rows).stripTrailing());
+                            .map(one -> List.of("  " + one.action(), one.object(), one.remark()));
+            display.result(StatusTable.table(rows.toList()).stripTrailing());
         }
         if (plan.unchanged() > 0) {
             display.result("  unchanged objects: " + plan.unchanged());
@@ -163,16 +146,16 @@ final class AddonOptions {
         plan.notes().forEach(display::result);
     }
 
-    /** Prints new findings until the add-on is healthy, failed or gone, or the time is up. */
-    private Optional<AddonStatus> follow(AdminClient client, Change change, String version)
+    /** Prints new findings until the add-on is done or needs Helm, or the time is up. */
+    Optional<AddonStatus> follow(AdminClient client, Change change, String version, Duration limit)
             throws IOException, InterruptedException {
-        Wait wait = Wait.upTo(timeout);
+        Wait wait = Wait.upTo(limit).every(POLL);
         while (true) {
             Optional<AddonStatus> found = find(client, change.name());
             if (found.map(one -> !one.version().equals(version)).orElse(!change.removes())) {
                 throw new IOException("another command has changed the add-on " + change.name());
             }
-            if (found.isEmpty()) {
+            if (found.isEmpty() || found.get().awaitsHelm()) {
                 return found;
             }
             AddonStatus status = found.get();
@@ -195,21 +178,13 @@ final class AddonOptions {
 
     /** Warnings of the hooks that release 0.4.0 has not finished, and later servers do not run. */
     static List<String> unfinishedHooks(AdminClient client) throws InterruptedException {
+        String warning =
+                "the chart %s has unfinished hooks; let them finish first, or repeat its `trireme addon` command after the upgrade";
+        Predicate<Finding> ofHook = one -> one.message().matches("(pre|post)-\\w+ hook: .*");
         try {
             return client.get(AddonRoutes.ADDONS, Listing.class).addons().stream()
-                    .filter(
-                            addon ->
-                                    addon.findings().stream()
-                                            .anyMatch(
-                                                    one ->
-                                                            one.message()
-                                                                    .matches(
-                                                                            "(pre|post)-\\w+ hook: .*")))
-                    .map(
-                            addon ->
-                                    "the chart "
-                                            + addon.name()
-                                            + " has unfinished hooks; let them finish first, or repeat its `trireme addon` command after the upgrade")
+                    .filter(addon -> addon.findings().stream().anyMatch(ofHook))
+                    .map(addon -> warning.formatted(addon.name()))
                     .toList();
         } catch (IOException e) {
             return List.of(

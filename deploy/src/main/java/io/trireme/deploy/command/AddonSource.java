@@ -1,10 +1,10 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.addons.AddonStatus;
-import io.trireme.deploy.addons.Addons;
 import io.trireme.deploy.addons.Change;
-import io.trireme.deploy.addons.GeneratedValues;
+import io.trireme.deploy.addons.ChartRelease;
 import io.trireme.deploy.addons.ManifestFiles;
+import io.trireme.deploy.admin.AdminClient;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.helm.Helm;
 
@@ -15,7 +15,6 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +63,6 @@ final class AddonSource {
     @Option(
             names = "--version",
             paramLabel = "VERSION",
-            arity = "0..1",
             description = "the chart's version (default: the newest)")
     private Optional<String> version = Optional.empty();
 
@@ -93,15 +91,6 @@ final class AddonSource {
                     "let the chart replace the passwords that it has generated: those of an object such as secret/NAME, or all; may be repeated")
     private List<String> regenerate = new ArrayList<>();
 
-    /** Without a value and a chart, {@code --version} is the flag that every command has. */
-    boolean asksForVersion() {
-        return reference.isEmpty() && version.filter(String::isEmpty).isPresent();
-    }
-
-    boolean isChart() {
-        return reference.isPresent();
-    }
-
     void requireValid() {
         require(files.isPresent() != reference.isPresent(), "pass either FILE|DIR or --chart");
         for (String flag : CHART_FLAGS) {
@@ -117,7 +106,28 @@ final class AddonSource {
                 "--regenerate must be KIND/NAME or all");
     }
 
-    Change readFiles(ClusterTarget cluster, boolean deleteData)
+    /** Returns the exit code. */
+    int add(ClusterTarget cluster, AddonOptions options, boolean validate, boolean deleteData)
+            throws IOException, InterruptedException {
+        try (var client = cluster.client(AddonOptions.VALIDATION_TIMEOUT)) {
+            if (files.isPresent()) {
+                Change change = readFiles(client, deleteData).with(Change.VALIDATE, validate);
+                return options.run(cluster, client, change);
+            }
+            try (var helm = Helm.open("helm")) {
+                Helm.Chart chart = fetch(helm);
+                var course = new ChartChange(client, options, name.orElse(chart.name()), namespace);
+                // Where Helm patches, it accepts objects that the dry run's apply rejects.
+                boolean validates = validate && helm.isServerSide(course.release);
+                Change change =
+                        render(helm, chart, course.release, deleteData)
+                                .with(Change.VALIDATE, validates);
+                return course.add(cluster, helm, chart, change, hooks.orElse(true));
+            }
+        }
+    }
+
+    private Change readFiles(AdminClient client, boolean deleteData)
             throws IOException, InterruptedException {
         Path source = files.orElseThrow();
         boolean piped = source.toString().equals("-");
@@ -125,68 +135,35 @@ final class AddonSource {
             throw new ConfigException("manifests from the standard input need --name");
         }
         String addon = name.orElseGet(() -> ManifestFiles.name(source));
-        Addons.requireValidName(addon);
-        ManifestFiles manifests =
-                piped ? ManifestFiles.read(System.in) : ManifestFiles.read(source);
+        var manifests = piped ? ManifestFiles.read(System.in) : ManifestFiles.read(source);
         String origin = piped ? "stdin" : source.toAbsolutePath().normalize().toString();
-        try (var client = cluster.client()) {
-            String target =
-                    namespace.or(AddonOptions.context(client, addon)::namespace).orElse("default");
-            return Change.add(addon, origin, manifests.pack(target), deleteData)
-                    .with(Change.DEFAULT_NAME, name.isEmpty());
-        }
+        String target =
+                namespace.or(AddonOptions.context(client, addon)::namespace).orElse("default");
+        return Change.add(addon, origin, manifests.pack(target), deleteData)
+                .with(Change.DEFAULT_NAME, name.isEmpty());
     }
 
-    /** Returns the exit code. */
-    int addChart(ClusterTarget cluster, AddonOptions options, boolean validate, boolean deleteData)
-            throws IOException, InterruptedException {
-        try (var helm = Helm.open("helm");
-                var client = cluster.client(AddonOptions.VALIDATION_TIMEOUT)) {
-            addValues(helm);
-            Helm.Chart chart = helm.fetch(reference.orElseThrow(), repository, version);
-            String addon = name.orElse(chart.name());
-            var course = new ChartChange(client, options, addon, namespace);
-            if (course.state.hasValues() && values.isEmpty() && settings.isEmpty()) {
-                throw new ConfigException(
-                        "the earlier values of %s are not reused; pass them again, or -f /dev/null for the chart's defaults. Nothing was changed"
-                                .formatted(addon));
-            }
-            var rendered = helm.render(chart, course.release, course.state.isInstalled());
-            var generated = new GeneratedValues(rendered.getLast(), regenerate);
-            String manifests =
-                    course.state.planUpdate(rendered.getFirst(), generated, hooks.orElse(true));
-            // The reference is not stored, because a URL may hold a password.
-            String source = AddonStatus.CHART + chart.name() + " " + chart.version();
-            Change change =
-                    Change.add(addon, source, manifests, deleteData)
-                            .with(Change.DEFAULT_NAME, name.isEmpty())
-                            // Where Helm patches, it accepts objects that the dry run's apply
-                            // rejects.
-                            .with(Change.VALIDATE, validate && helm.isServerSide(course.state));
-            return course.add(cluster, helm, chart, change, hooks.orElse(true));
-        }
-    }
-
-    private void addValues(Helm helm) throws IOException {
+    private Helm.Chart fetch(Helm helm) throws IOException, InterruptedException {
         for (Path file : values) {
-            if (Files.isDirectory(file)) {
-                throw new ConfigException(file + " is a directory, not a file of values");
-            }
-            byte[] content =
-                    file.toString().equals("-")
-                            ? System.in.readAllBytes()
-                            : Files.readAllBytes(file);
-            // A decryption that fails leaves such input, and the chart would return to its
-            // defaults.
-            if (content.length == 0 && !file.toString().equals("/dev/null")) {
-                throw new ConfigException(
-                        "the values in "
-                                + file
-                                + " are empty; for the chart's defaults, pass -f /dev/null");
-            }
-            helm.addValues(file.toString(), content);
+            helm.addValues(file);
         }
         settings.forEach(helm::set);
+        return helm.fetch(reference.orElseThrow(), repository, version);
+    }
+
+    private Change render(Helm helm, Helm.Chart chart, ChartRelease release, boolean deleteData)
+            throws IOException, InterruptedException {
+        if (release.hasValues() && values.isEmpty() && settings.isEmpty()) {
+            throw new ConfigException(
+                    "the earlier values of %s are not reused; pass them again, or -f /dev/null for the chart's defaults. Nothing was changed"
+                            .formatted(release.name()));
+        }
+        var rendered = helm.render(chart, release);
+        String manifests = release.planUpdate(rendered, regenerate, hooks.orElse(true));
+        // The reference is not stored, because a URL may hold a password.
+        String source = AddonStatus.CHART + chart.name() + " " + chart.version();
+        return Change.add(release.name(), source, manifests, deleteData)
+                .with(Change.DEFAULT_NAME, name.isEmpty());
     }
 
     private void require(boolean condition, String message) {

@@ -1,17 +1,12 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.addons.AddonRoutes.Context;
-import io.trireme.deploy.addons.AddonStatus;
 import io.trireme.deploy.addons.AddonStatus.Finding;
 import io.trireme.deploy.addons.AddonStatus.Phase;
-import io.trireme.deploy.addons.Addons;
 import io.trireme.deploy.addons.Change;
 import io.trireme.deploy.addons.ChartRelease;
-import io.trireme.deploy.addons.RenderedChart;
 import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.helm.Helm;
-import io.trireme.deploy.wait.Wait;
 
 import java.io.IOException;
 import java.time.Instant;
@@ -23,8 +18,7 @@ import java.util.Optional;
  * command finishes the change.
  */
 final class ChartChange {
-    final Helm.Release release;
-    final ChartRelease state;
+    final ChartRelease release;
     private final AdminClient client;
     private final AddonOptions options;
     private String version = "";
@@ -33,21 +27,9 @@ final class ChartChange {
             throws IOException, InterruptedException {
         this.client = client;
         this.options = options;
-        Addons.requireValidName(name);
         Context context = AddonOptions.context(client, name);
-        release =
-                new Helm.Release(name, namespace.or(context::namespace).orElse("default"), client);
-        Addons.requireValidNamespace(release.namespace());
-        if (context.manifests().isEmpty()) {
-            throw new RejectedException(
-                    "charts need servers as new as this command; run `trireme upgrade apply` first. Nothing was changed");
-        }
-        if (context.namespace().filter(old -> !old.equals(release.namespace())).isPresent()) {
-            throw new RejectedException(
-                    "the add-on %s is in the namespace %s; pass another --name for a second copy. Nothing was changed"
-                            .formatted(name, context.namespace().get()));
-        }
-        state = new ChartRelease(client.api(), name, release.namespace(), context);
+        String target = namespace.or(context::namespace).orElse("default");
+        release = new ChartRelease(client, name, target, context);
     }
 
     /**
@@ -57,97 +39,61 @@ final class ChartChange {
      */
     int add(ClusterTarget cluster, Helm helm, Helm.Chart chart, Change change, boolean hooks)
             throws IOException, InterruptedException {
-        Change.Plan plan = plan(change);
-        return options.run(
-                cluster,
-                change,
-                plan,
-                () -> {
-                    begin(change.source());
-                    options.note("Running helm. Keep this terminal open until it has finished.");
-                    String result = "";
-                    try {
-                        options.note(helm.upgrade(chart, release, state, plan, flags(hooks)));
-                        result = state.readResult();
-                    } finally {
-                        submit(
-                                definitions(change.source(), change.deleteData())
-                                        .with(Change.HELM_RESULT, result));
-                    }
-                    return version;
-                });
+        Change.Plan plan = release.join(plan(change));
+        if (options.confirm(cluster, change, plan)) {
+            begin(change.source());
+            options.note("Running helm. Keep this terminal open until it has finished.");
+            Change stored = release.definitions(change.source(), change.deleteData());
+            String result = "";
+            try {
+                options.note(helm.upgrade(chart, release, flags(hooks)));
+                result = release.readResult();
+            } finally {
+                submit(stored.with(Change.HELM_RESULT, result));
+            }
+        }
+        return options.finish(client, change, plan, version);
     }
 
     /** Returns the exit code. */
-    int remove(ClusterTarget cluster, AddonStatus addon, boolean deleteData, boolean hooks)
+    int remove(ClusterTarget cluster, String source, Change removal, boolean hooks)
             throws IOException, InterruptedException {
         try (var helm = Helm.open("helm")) {
-            boolean inHelm = state.exists() && !state.needsHandover();
-            state.planRemoval(inHelm ? helm.hooks(release) : new RenderedChart(""), hooks);
-            Change removal = Change.remove(addon.name(), false, deleteData);
-            Change.Plan plan = plan(removal);
-            Wait.Attempt<String, IOException> work =
-                    () -> {
-                        if (state.needsHandover()) {
-                            begin(addon.source());
-                        }
-                        options.note(helm.uninstall(release, state, plan, flags(hooks)));
-                        submit(removal);
-                        return version;
-                    };
-            return options.run(cluster, removal, plan, work);
+            Change.Plan plan = release.joinRemoval(plan(removal), hooks);
+            if (options.confirm(cluster, removal, plan)) {
+                if (release.needsHandover()) {
+                    begin(source);
+                }
+                options.note(helm.uninstall(release, flags(hooks)));
+                submit(removal);
+            }
+            return options.finish(client, removal, plan, version);
         }
     }
 
     private Change.Plan plan(Change change) throws IOException, InterruptedException {
         Change.Plan plan = AddonOptions.plan(client, marked(change));
         version = plan.version();
-        state.steps().addAll(plan.steps());
-        return new Change.Plan(
-                version, true, List.copyOf(state.steps()), plan.unchanged(), plan.notes());
+        return plan;
     }
 
     /**
      * Waits until the servers have applied the chart's CRDs, and left its other objects to Helm.
      */
     private void begin(String source) throws IOException, InterruptedException {
-        String name = release.name();
-        Wait wait = Wait.upTo(options.timeout());
-        state.prepare(Instant.now());
-        if (state.needsHandover()) {
-            submit(Change.remove(name, true, false));
-            wait.until(
-                    "the servers to release " + name,
-                    () -> AddonOptions.find(client, name).isEmpty());
-            version = "";
-        }
-        submit(definitions(source, false));
-        wait.until(
-                "the servers to prepare " + name + "; see `trireme addon list`",
-                () -> isPrepared(name));
-    }
-
-    private boolean isPrepared(String name) throws IOException, InterruptedException {
-        AddonStatus status =
-                AddonOptions.find(client, name)
-                        .filter(one -> one.version().equals(version))
-                        .orElseThrow(
-                                () ->
-                                        new IOException(
-                                                "another command has changed the add-on " + name));
-        List<String> findings = status.findings().stream().map(Finding::describe).toList();
-        if (status.phase() == Phase.FAILED) {
-            throw new IOException("Helm was not run: " + String.join("; ", findings));
-        }
+        release.prepare(Instant.now());
+        Change change = release.definitions(source, false);
+        submit(change);
+        var status = options.follow(client, change, version, options.timeout()).orElseThrow();
         if (status.phase() == Phase.HEALTHY) {
             throw new IOException(
                     "the Raft leader is older than this command; finish the upgrade, and repeat it");
         }
-        return findings.equals(List.of(Finding.AWAITS_HELM));
-    }
-
-    private Change definitions(String source, boolean deleteData) {
-        return Change.add(release.name(), source, state.packDefinitions(), deleteData);
+        if (!status.awaitsHelm()) {
+            List<String> findings = status.findings().stream().map(Finding::describe).toList();
+            throw new IOException(
+                    "Helm was not run, because the add-on is not ready for it: " + findings);
+        }
     }
 
     private Change marked(Change change) {

@@ -6,16 +6,17 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
 import io.trireme.api.codec.Json;
+import io.trireme.api.discovery.MergedDiscovery;
+import io.trireme.api.discovery.MergedDiscovery.RemoteVersion;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiResponse;
 import io.trireme.client.ApiStream;
 import io.trireme.client.ApiTransport;
 import io.trireme.client.ApiUnreachableException;
+import io.trireme.deploy.addons.ChartRelease;
+import io.trireme.deploy.addons.RenderedChart.Kind;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
@@ -42,28 +43,24 @@ import java.util.concurrent.Executors;
  */
 final class ClusterProxy implements AutoCloseable {
     private static final String JSON = "application/json";
+    private static final byte[] EMPTY = {'{', '}'};
     private static final String KEPT =
             "{\"apiVersion\":\"v1\",\"kind\":\"Status\",\"status\":\"Success\"}";
 
     private final String prefix = "/" + UUID.randomUUID();
     private final ApiTransport cluster;
-    private final Collection<JsonNode> definitions;
-    private final Optional<Guard> guard;
+    private final Collection<Kind> kinds;
+    private final Optional<ChartRelease> guard;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final HttpServer server;
 
-    /** The judge of Helm's deletions. */
-    interface Guard {
-        boolean allowsDeletion(String path) throws InterruptedException;
-    }
-
     /**
-     * @param guard empty to reject all writes
+     * @param guard judges Helm's deletions; empty to reject all writes
      */
-    ClusterProxy(ApiTransport cluster, Collection<JsonNode> definitions, Optional<Guard> guard)
+    ClusterProxy(ApiTransport cluster, Collection<Kind> kinds, Optional<ChartRelease> guard)
             throws IOException {
         this.cluster = cluster;
-        this.definitions = definitions;
+        this.kinds = kinds;
         this.guard = guard;
         server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
         server.createContext("/", this::handle);
@@ -105,38 +102,27 @@ final class ClusterProxy implements AutoCloseable {
         }
         // Watches are read as lines, and discovery is edited, so all but OpenAPI must be JSON.
         var headers = new TreeMap<>(Map.of("accept", JSON));
-        for (String name :
-                path.startsWith("/openapi/") ? List.of("accept") : List.of("content-type")) {
-            Optional.ofNullable(exchange.getRequestHeaders().getFirst(name))
-                    .ifPresent(value -> headers.put(name, value));
-        }
+        String kept = path.startsWith("/openapi/") ? "accept" : "content-type";
+        Optional.ofNullable(exchange.getRequestHeaders().getFirst(kept))
+                .ifPresent(value -> headers.put(kept, value));
         var call = new ApiCall(method, target, headers, exchange.getRequestBody().readAllBytes());
         if (target.matches(".*[?&]watch=true.*")) {
             watch(exchange, call);
             return;
         }
         ApiResponse response = cluster.call(call);
-        if (path.matches("/apis(/[^/]+/[^/]+)?")
-                && (response.success() || response.status() == 404)) {
-            ObjectNode discovery =
-                    response.success()
-                            ? (ObjectNode) Json.parse(response.body())
-                            : JsonNodeFactory.instance.objectNode();
-            definitions.forEach(one -> addKind(path, discovery, one.path("spec")));
-            if (!discovery.isEmpty()) {
-                reply(exchange, 200, JSON, Json.write(discovery));
-                return;
-            }
+        List<Kind> own = kinds.stream().filter(one -> isListed(one, path)).toList();
+        if (!own.isEmpty() && (response.success() || response.status() == 404)) {
+            var served = (ObjectNode) Json.parse(response.success() ? response.body() : EMPTY);
+            reply(exchange, 200, JSON, Json.write(addKinds(path, served, own)));
+            return;
         }
         for (String name : List.of("warning", "retry-after")) {
             Optional.ofNullable(response.headers().get(name))
                     .ifPresent(value -> exchange.getResponseHeaders().set(name, value));
         }
-        reply(
-                exchange,
-                response.status(),
-                response.headers().getOrDefault("content-type", JSON),
-                response.body());
+        String type = response.headers().getOrDefault("content-type", JSON);
+        reply(exchange, response.status(), type, response.body());
     }
 
     private void watch(HttpExchange exchange, ApiCall call)
@@ -154,41 +140,24 @@ final class ClusterProxy implements AutoCloseable {
         }
     }
 
-    private static void addKind(String path, ObjectNode discovery, JsonNode definition) {
-        String group = definition.path("group").asString("");
-        for (JsonNode version : definition.path("versions")) {
-            if (!version.path("served").asBoolean(false)) {
-                continue;
-            }
-            String name = version.path("name").asString("");
-            String groupVersion = group + "/" + name;
-            if (path.equals("/apis")) {
-                ObjectNode entry = item(discovery, "groups", "name", group);
-                entry.putIfAbsent(
-                        "preferredVersion",
-                        item(entry, "versions", "version", name).put("groupVersion", groupVersion));
-            } else if (path.equals("/apis/" + groupVersion)) {
-                discovery
-                        .put("kind", "APIResourceList")
-                        .put("apiVersion", "v1")
-                        .put("groupVersion", groupVersion);
-                item(discovery, "resources", "name", definition.at("/names/plural").asString(""))
-                        .put("kind", definition.at("/names/kind").asString(""))
-                        .put(
-                                "namespaced",
-                                definition.path("scope").asString("").equals("Namespaced"));
-            }
-        }
+    private static boolean isListed(Kind kind, String path) {
+        return path.equals("/apis") || path.equals("/apis/" + kind.version());
     }
 
-    /** Finds the item of a list by its key, or adds it. */
-    private static ObjectNode item(ObjectNode parent, String list, String key, String value) {
-        ArrayNode items = parent.withArrayProperty(list);
-        return items.valueStream()
-                .filter(one -> one.path(key).asString("").equals(value))
-                .map(ObjectNode.class::cast)
-                .findFirst()
-                .orElseGet(() -> items.addObject().put(key, value));
+    private static ObjectNode addKinds(String path, ObjectNode list, List<Kind> own) {
+        if (path.equals("/apis")) {
+            var versions = own.stream().map(Kind::version);
+            var added = versions.map(one -> new RemoteVersion(one, 0, 0, Optional.empty(), true));
+            return MergedDiscovery.groupList(list, added.toList());
+        }
+        list.put("kind", "APIResourceList").put("apiVersion", "v1");
+        list.put("groupVersion", own.getFirst().version().toString());
+        for (Kind kind : own) {
+            ObjectNode resource = list.withArrayProperty("resources").addObject();
+            resource.put("name", kind.plural()).put("kind", kind.name());
+            resource.put("namespaced", kind.namespaced());
+        }
+        return list;
     }
 
     private static void reply(HttpExchange exchange, int status, String type, byte[] body)

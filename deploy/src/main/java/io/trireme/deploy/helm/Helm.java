@@ -4,11 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.codec.YamlTrees;
 import io.trireme.api.status.ApiStatusException;
-import io.trireme.api.text.TextFiles;
-import io.trireme.client.ApiTransport;
-import io.trireme.deploy.addons.Change;
 import io.trireme.deploy.addons.ChartRelease;
+import io.trireme.deploy.addons.ManifestFiles;
 import io.trireme.deploy.addons.RenderedChart;
+import io.trireme.deploy.addons.RenderedChart.Kind;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.node.linux.CommandException;
@@ -28,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The program {@code helm}, with a private directory for a chart and its values. */
 public final class Helm implements AutoCloseable {
@@ -49,9 +49,6 @@ public final class Helm implements AutoCloseable {
 
     /** A chart on this machine. */
     public record Chart(Path path, String name, String version) {}
-
-    /** A release, and the cluster that has it. */
-    public record Release(String name, String namespace, ApiTransport cluster) {}
 
     private Helm(String program, boolean helm3, Path directory) {
         this.program = program;
@@ -81,23 +78,29 @@ public final class Helm implements AutoCloseable {
     }
 
     /** Copies the values, because a pipe can be read only once. Later ones take precedence. */
-    public void addValues(String file, byte[] content) throws IOException {
-        String text;
+    public void addValues(Path file) throws IOException {
+        if (Files.isDirectory(file)) {
+            throw new ConfigException(file + " is a directory, not a file of values");
+        }
+        String name = file.toString();
+        byte[] content = name.equals("-") ? System.in.readAllBytes() : Files.readAllBytes(file);
+        // A decryption that fails leaves such input, and the chart would return to its defaults.
+        if (content.length == 0 && !name.equals("/dev/null")) {
+            throw new ConfigException(
+                    "the values in %s are empty; for the chart's defaults, pass -f /dev/null"
+                            .formatted(file));
+        }
+        String text = ManifestFiles.decode(content, name);
         try {
-            text = TextFiles.decodeStrictly(content, file);
             JsonNode tree = YamlTrees.parseFile(content).value();
             if (!tree.isObject() && !tree.isNull()) {
                 throw new ConfigException(file + " must hold a mapping of values");
             }
-        } catch (IOException e) {
-            throw new ConfigException(e.getMessage(), e);
         } catch (ApiStatusException e) {
-            throw new ConfigException(file + ": " + e.getMessage(), e);
+            throw new ConfigException(file + ": " + e.getMessage().replaceFirst("^yaml: ", ""), e);
         }
-        valueFlags.add(
-                "--values="
-                        + Files.writeString(
-                                directory.resolve("values-" + valueFlags.size() + ".yaml"), text));
+        Path copy = directory.resolve("values-" + valueFlags.size() + ".yaml");
+        valueFlags.add("--values=" + Files.writeString(copy, text));
     }
 
     public void set(String key, String value) {
@@ -110,109 +113,86 @@ public final class Helm implements AutoCloseable {
         Path path = Path.of(reference).toAbsolutePath();
         boolean local = repository.isEmpty() && (Files.exists(path) || reference.matches("[./].*"));
         if (!local) {
-            Path downloads = Files.createDirectory(directory.resolve("chart"));
-            var _ =
-                    run(
-                            "fetch " + reference,
-                            List.of(
-                                    "pull",
-                                    "--destination=" + downloads,
-                                    "--repo=" + repository.orElse(""),
-                                    "--version=" + version.orElse(""),
-                                    "--",
-                                    reference));
-            try (var files = Files.list(downloads)) {
-                path =
-                        files.findFirst()
-                                .orElseThrow(() -> new IOException("helm pull wrote no file"));
-            }
+            path = pull(reference, repository.orElse(""), version.orElse(""));
         }
-        JsonNode metadata =
-                YamlTrees.parse(
-                                run("read " + reference, List.of("show", "chart", path.toString()))
-                                        .getBytes(UTF_8))
-                        .value();
-        var chart =
-                new Chart(
-                        path,
-                        metadata.path("name").asString(""),
-                        metadata.path("version").asString(""));
+        String shown = run("read " + reference, List.of("show", "chart", path.toString()));
+        JsonNode metadata = YamlTrees.parse(shown.getBytes(UTF_8)).value();
+        String actual = metadata.path("version").asString("");
         // Helm ignores the version of a path or a URL.
         if ((local || reference.matches("https?://.*"))
-                && version.filter(
-                                wanted ->
-                                        !wanted.replaceFirst("^v", "")
-                                                .equals(chart.version().replaceFirst("^v", "")))
-                        .isPresent()) {
+                && !version.orElse(actual)
+                        .matches("v?" + Pattern.quote(actual.replaceFirst("^v", "")))) {
             throw new ConfigException(
-                    "the chart has version %s, not %s".formatted(chart.version(), version.get()));
+                    "the chart has version %s, not %s".formatted(actual, version.get()));
         }
-        return chart;
+        return new Chart(path, metadata.path("name").asString(""), actual);
+    }
+
+    private Path pull(String reference, String repository, String version)
+            throws IOException, InterruptedException {
+        Path downloads = Files.createDirectory(directory.resolve("chart"));
+        var arguments = new ArrayList<>(List.of("pull", "--destination=" + downloads));
+        arguments.addAll(List.of("--repo=" + repository, "--version=" + version, "--", reference));
+        var _ = run("fetch " + reference, arguments);
+        try (var files = Files.list(downloads)) {
+            return files.findFirst().orElseThrow(() -> new IOException("helm pull wrote no file"));
+        }
     }
 
     /** Whether it applies a release as the server's dry run does. */
-    public boolean isServerSide(ChartRelease state) {
-        return !helm3 && state.isServerSide();
+    public boolean isServerSide(ChartRelease release) {
+        return !helm3 && release.isServerSide();
     }
 
     /** Renders the chart twice, so that the differences show what it generates. */
-    public List<RenderedChart> render(Chart chart, Release release, boolean upgrade)
+    public List<RenderedChart> render(Chart chart, ChartRelease release)
             throws IOException, InterruptedException {
-        var arguments = withChart(chart, "template", release.name());
-        arguments.addAll(
-                List.of(
-                        "--is-upgrade=" + upgrade,
-                        "--dry-run=server",
-                        "--include-crds",
-                        "--skip-tests",
-                        "--disable-openapi-validation"));
+        String crds =
+                run("read the chart's CRDs", List.of("show", "crds", chart.path().toString()));
+        Set<Kind> assumed = new RenderedChart(crds).kinds();
+        RenderedChart first = render(chart, release, assumed);
+        Set<Kind> kinds = first.kinds();
+        // The values may turn off a subchart, and so its CRDs.
+        if (!kinds.equals(assumed)) {
+            first = render(chart, release, kinds);
+        }
+        return List.of(first, render(chart, release, kinds));
+    }
+
+    private RenderedChart render(Chart chart, ChartRelease release, Set<Kind> kinds)
+            throws IOException, InterruptedException {
+        var arguments = withChart(chart, "template", release.name(), "--dry-run=server");
+        arguments.addAll(List.of("--include-crds", "--skip-tests", "--disable-openapi-validation"));
+        arguments.add("--is-upgrade=" + release.isInstalled());
         if (helm3) {
             // Without it, Helm 3 takes its own list of APIs for the cluster's.
             arguments.add("--validate");
         }
-        Set<JsonNode> assumed =
-                new RenderedChart(
-                                run(
-                                        "read the chart's CRDs",
-                                        List.of("show", "crds", chart.path().toString())))
-                        .definitions();
-        RenderedChart first = read("render the chart", arguments, release, assumed);
-        Set<JsonNode> definitions = first.definitions();
-        // The values may turn off a subchart, and so its CRDs.
-        if (!definitions.equals(assumed)) {
-            first = read("render the chart", arguments, release, definitions);
+        try (var proxy = new ClusterProxy(release.cluster(), kinds, Optional.empty())) {
+            arguments.addAll(connect(release, proxy));
+            return new RenderedChart(run("render the chart", arguments));
         }
-        return List.of(first, read("render the chart", arguments, release, definitions));
-    }
-
-    public RenderedChart hooks(Release release) throws IOException, InterruptedException {
-        return read("read the release", List.of("get", "hooks", release.name()), release, Set.of());
     }
 
     /** Installs or upgrades a release, and returns Helm's warnings and the chart's notes. */
-    public String upgrade(
-            Chart chart, Release release, ChartRelease state, Change.Plan plan, List<String> flags)
+    public String upgrade(Chart chart, ChartRelease release, List<String> flags)
             throws IOException, InterruptedException {
         // After a failed installation, `upgrade` would never run the install hooks.
         var arguments =
-                state.exists() && !state.isInstalled()
+                release.exists() && !release.isInstalled()
                         ? withChart(chart, "install", release.name(), "--replace")
                         : withChart(
                                 chart, "upgrade", release.name(), "--install", "--reset-values");
         arguments.add("--skip-crds");
-        arguments.addAll(flags);
-        if (isServerSide(state)) {
+        if (isServerSide(release)) {
             arguments.addAll(List.of("--server-side=true", "--force-conflicts"));
         }
-        return change(arguments, release, path -> state.allowsDeletion(path, plan));
+        return change(arguments, release, flags);
     }
 
-    public String uninstall(
-            Release release, ChartRelease state, Change.Plan plan, List<String> flags)
+    public String uninstall(ChartRelease release, List<String> flags)
             throws IOException, InterruptedException {
-        var arguments = new ArrayList<>(List.of("uninstall", release.name(), "--ignore-not-found"));
-        arguments.addAll(flags);
-        return change(arguments, release, path -> state.allowsDeletion(path, plan));
+        return change(List.of("uninstall", release.name(), "--ignore-not-found"), release, flags);
     }
 
     private List<String> withChart(Chart chart, String... command) {
@@ -222,35 +202,24 @@ public final class Helm implements AutoCloseable {
         return arguments;
     }
 
-    private RenderedChart read(
-            String purpose, List<String> arguments, Release release, Set<JsonNode> definitions)
+    private String change(List<String> command, ChartRelease release, List<String> flags)
             throws IOException, InterruptedException {
-        try (var proxy = new ClusterProxy(release.cluster(), definitions, Optional.empty())) {
-            return new RenderedChart(run(purpose, connect(arguments, release, proxy)));
-        }
-    }
-
-    private String change(List<String> arguments, Release release, ClusterProxy.Guard guard)
-            throws IOException, InterruptedException {
-        try (var proxy = new ClusterProxy(release.cluster(), Set.of(), Optional.of(guard))) {
+        try (var proxy = new ClusterProxy(release.cluster(), Set.of(), Optional.of(release))) {
+            var arguments =
+                    Stream.of(command, flags, connect(release, proxy)).flatMap(List::stream);
             // A closed terminal would kill Helm before it records that the revision has failed.
-            var result =
-                    execute(
-                            List.of("nohup", program),
-                            connect(arguments, release, proxy),
-                            CHANGE_TIMEOUT);
+            var result = execute(List.of("nohup", program), arguments.toList(), CHANGE_TIMEOUT);
             String errors = result.stderr().replace(proxy.url(), "");
             if (result.exitCode() != 0) {
                 throw new IOException(
                         "helm %s has failed; repeat the command once the cause is fixed:\n%s"
-                                .formatted(arguments.getFirst(), errors.strip()));
+                                .formatted(command.getFirst(), errors.strip()));
             }
             return (errors + result.stdout()).strip();
         }
     }
 
-    private List<String> connect(List<String> arguments, Release release, ClusterProxy proxy)
-            throws IOException {
+    private List<String> connect(ChartRelease release, ClusterProxy proxy) throws IOException {
         Path kubeconfig = Files.createTempFile(directory, "kubeconfig-", "");
         Files.writeString(
                 kubeconfig,
@@ -260,42 +229,28 @@ public final class Helm implements AutoCloseable {
                 """
                         .formatted(proxy.url()));
         // The flags override variables such as HELM_KUBECONTEXT, which may name another cluster.
-        var all = new ArrayList<>(arguments);
-        all.addAll(
-                List.of(
-                        "--namespace=" + release.namespace(),
-                        "--kubeconfig=" + kubeconfig,
-                        "--kube-context=trireme",
-                        "--kube-apiserver="));
-        return all;
+        return List.of(
+                "--namespace=" + release.namespace(),
+                "--kubeconfig=" + kubeconfig,
+                "--kube-context=trireme",
+                "--kube-apiserver=");
     }
 
     private String run(String purpose, List<String> arguments) throws InterruptedException {
         var result = execute(List.of(program), arguments, TIMEOUT);
         if (result.exitCode() != 0) {
-            throw new ConfigException(
-                    "helm cannot %s:\n%s"
-                            .formatted(
-                                    purpose,
-                                    result.stderr()
-                                            .replaceFirst("Use --debug flag.*", "")
-                                            .strip()));
+            String cause = result.stderr().replaceFirst("Use --debug flag.*", "").strip();
+            throw new ConfigException("helm cannot " + purpose + ":\n" + cause);
         }
         return result.stdout();
     }
 
     private Commands.Result execute(List<String> command, List<String> arguments, Duration timeout)
             throws InterruptedException {
-        var environment =
-                Map.of(
-                        "KUBECACHEDIR",
-                        directory.resolve("cache").toString(),
-                        "HELM_DEBUG",
-                        "false",
-                        "HELM_DRIVER",
-                        "secret");
-        return new Commands(command, environment, Integer.MAX_VALUE)
-                .execute(arguments, "", timeout);
+        String cache = directory.resolve("cache").toString();
+        var variables =
+                Map.of("KUBECACHEDIR", cache, "HELM_DEBUG", "false", "HELM_DRIVER", "secret");
+        return new Commands(command, variables, Integer.MAX_VALUE).execute(arguments, "", timeout);
     }
 
     /** After Ctrl-C, keeps the proxy open until Helm has recorded the failure. */
@@ -304,10 +259,6 @@ public final class Helm implements AutoCloseable {
             child.destroy();
             var _ = child.onExit().completeOnTimeout(child, 10, TimeUnit.SECONDS).join();
         }
-        deleteDirectory();
-    }
-
-    private void deleteDirectory() {
         try {
             PrivateFolder.delete(directory);
         } catch (IOException e) {
@@ -316,13 +267,12 @@ public final class Helm implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         try {
             Runtime.getRuntime().removeShutdownHook(cleaner);
+            PrivateFolder.delete(directory);
         } catch (IllegalStateException _) {
             // The process is ending, and the hook runs.
-            return;
         }
-        deleteDirectory();
     }
 }

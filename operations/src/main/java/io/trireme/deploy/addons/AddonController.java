@@ -67,18 +67,12 @@ final class AddonController implements AutoCloseable {
 
     private AddonWorker start(String name, Spec spec) {
         var ownership = new Ownership(name);
+        Fence held = fence.orElseThrow();
         var client =
-                new DynamicClient(
-                        admin.withFence(fence.orElseThrow())
-                                .withUserAgent(ownership.fieldManager()));
+                new DynamicClient(admin.withFence(held).withUserAgent(ownership.fieldManager()));
         var applier = new Applier(ownership, client, reader);
-        var worker =
-                new AddonWorker(
-                        new AddonSync.Parts(
-                                ownership, store, fence.orElseThrow(), client, reader, applier),
-                        served,
-                        budget,
-                        spec);
+        var parts = new AddonSync.Parts(ownership, store, held, client, reader, served, applier);
+        var worker = new AddonWorker(parts, budget, spec);
         worker.start();
         return worker;
     }

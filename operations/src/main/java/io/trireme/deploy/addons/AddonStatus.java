@@ -30,6 +30,12 @@ public record AddonStatus(
         return source.startsWith(CHART);
     }
 
+    /** Whether a chart's CRDs are established, and its other objects are left to Helm. */
+    public boolean awaitsHelm() {
+        var open = findings.stream().filter(one -> one.phase() != Phase.HEALTHY);
+        return open.map(Finding::message).toList().equals(List.of(Finding.AWAITS_HELM));
+    }
+
     /** The state of an add-on or of one object, the worst first. */
     public enum Phase {
         FAILED,
@@ -44,8 +50,7 @@ public record AddonStatus(
      * @param file empty, with line 0, if it is not about a manifest
      */
     public record Finding(Phase phase, String file, int line, String object, String message) {
-        /** The message once a chart's CRDs are established, until the command has run Helm. */
-        public static final String AWAITS_HELM =
+        static final String AWAITS_HELM =
                 "Helm has not finished; if the command was interrupted, repeat it";
 
         private static final int MESSAGE_LENGTH_MAX = 1_000;

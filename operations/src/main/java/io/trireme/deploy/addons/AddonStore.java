@@ -1,5 +1,8 @@
 package io.trireme.deploy.addons;
 
+import com.google.common.collect.Maps;
+
+import io.trireme.api.text.Sha256;
 import io.trireme.apiserver.registry.cache.StorePages;
 import io.trireme.client.Fence;
 import io.trireme.deploy.addons.AddonStatus.Finding;
@@ -14,6 +17,8 @@ import io.trireme.store.Consistency;
 import io.trireme.store.KeyRange;
 import io.trireme.store.KeyValue;
 import io.trireme.store.Operation;
+import io.trireme.store.RangeOptions;
+import io.trireme.store.RangeOptions.Detail;
 import io.trireme.store.RangeOutcome;
 import io.trireme.store.RangeRequest;
 import io.trireme.store.Revision;
@@ -23,12 +28,12 @@ import io.trireme.store.Transaction;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The add-ons' keys in the store. Each add-on has three: its spec and its manifests, which the
@@ -68,6 +73,22 @@ record AddonStore(Store store) {
 
         Spec {
             options = new TreeMap<>(options);
+        }
+
+        /** Of an added change's options, only those for Helm outlast the request. */
+        static Spec of(Change change, String version) {
+            boolean builtIn = change.action() == Action.ENABLE;
+            return new Spec(
+                    version,
+                    change.action(),
+                    change.source(),
+                    change.removes() ? "" : Sha256.hex(change.manifests()),
+                    Maps.filterKeys(change.options(), key -> builtIn || key.startsWith("helm-")),
+                    change.deleteData());
+        }
+
+        boolean isChart() {
+            return source.startsWith(AddonStatus.CHART);
         }
 
         boolean removes() {
@@ -124,11 +145,18 @@ record AddonStore(Store store) {
     /** The specs as this server has them, without waiting for a quorum. */
     SortedMap<String, Spec> localSpecs() {
         var specs = new TreeMap<String, Spec>();
-        var all = RangeRequest.of(KeyRange.prefix(Bytes.utf8(SPEC)));
-        for (KeyValue entry : range(all.with(Consistency.SERIALIZABLE))) {
+        for (KeyValue entry : local(SPEC, Detail.ENTRIES)) {
             specs.put(name(entry, SPEC), decode(entry, Spec.class).orElse(Spec.UNREADABLE));
         }
         return specs;
+    }
+
+    /** Changes whenever a spec or a state changes on this server, and reads none of them. */
+    List<Revision> localRevisions() {
+        return Stream.of(SPEC, STATE)
+                .flatMap(prefix -> local(prefix, Detail.KEYS).stream())
+                .map(KeyValue::modified)
+                .toList();
     }
 
     NextChange nextSpec() {
@@ -137,32 +165,22 @@ record AddonStore(Store store) {
 
     Optional<Stored<Spec>> findSpec(String name) {
         return find(key(SPEC, name), Consistency.LINEARIZABLE)
-                .map(
-                        entry ->
-                                new Stored<>(
-                                        decode(entry, Spec.class).orElse(Spec.UNREADABLE),
-                                        entry.modified()));
+                .map(entry -> stored(entry, Spec.class, Spec.UNREADABLE));
     }
 
     /** The packed manifests, which are at least as new as a spec that was read before. */
     String manifests(String name) {
+        String lost = "the manifests cannot be decrypted; add them again";
         return find(key(MANIFESTS, name), Consistency.SERIALIZABLE)
                 .flatMap(entry -> decode(entry, Packed.class))
-                .orElseThrow(
-                        () ->
-                                new ConfigException(
-                                        "the manifests cannot be decrypted; add them again"))
+                .orElseThrow(() -> new ConfigException(lost))
                 .manifests();
     }
 
     /** A state that no key decrypts counts as empty, so nothing is pruned by it. */
     Stored<State> state(String name, Consistency consistency) {
         return find(key(STATE, name), consistency)
-                .map(
-                        entry ->
-                                new Stored<>(
-                                        decode(entry, State.class).orElse(State.NONE),
-                                        entry.modified()))
+                .map(entry -> stored(entry, State.class, State.NONE))
                 .orElse(new Stored<>(State.NONE, Revision.ZERO));
     }
 
@@ -173,9 +191,7 @@ record AddonStore(Store store) {
         StorePages.forEach(
                 store,
                 KeyRange.prefix(Bytes.utf8(STATE)),
-                entry ->
-                        states.put(
-                                name(entry, STATE), decode(entry, State.class).orElse(State.NONE)));
+                one -> states.put(name(one, STATE), decode(one, State.class).orElse(State.NONE)));
         states.remove(name);
         return new Stored<>(states, claims);
     }
@@ -191,75 +207,62 @@ record AddonStore(Store store) {
 
     /** Returns whether the spec still had the given revision. */
     boolean submit(String name, Revision before, Spec spec, String manifests) {
+        Operation packed =
+                spec.removes()
+                        ? delete(MANIFESTS, name)
+                        : put(key(MANIFESTS, name), new Packed(manifests));
+        var writes = List.of(put(key(SPEC, name), spec), delete(HOOKS, name), packed);
         var transaction =
-                new Transaction(
-                        List.of(new Compare.ModRevision(key(SPEC, name), before)),
-                        List.of(
-                                put(key(SPEC, name), spec),
-                                delete(HOOKS, name),
-                                spec.removes()
-                                        ? delete(MANIFESTS, name)
-                                        : put(key(MANIFESTS, name), new Packed(manifests))),
-                        List.of());
+                new Transaction(List.of(isAt(key(SPEC, name), before)), writes, List.of());
         return (spec.removes() ? store.commitOverQuota(transaction) : store.commit(transaction))
                 .succeeded();
     }
 
     /** Returns the new revision, or nothing if the fence or the state was no longer current. */
     Optional<Revision> writeState(Fence fence, String name, Stored<State> next) {
-        return writeState(fence, name, next, Optional.empty());
+        return commit(
+                List.of(holds(fence), isAt(key(STATE, name), next.revision())),
+                List.of(put(key(STATE, name), next.value())));
     }
 
     /** As {@link #writeState}, and only if no inventory has grown since {@link #otherStates}. */
     Optional<Revision> claim(Fence fence, String name, Stored<State> next, Revision claims) {
-        return writeState(fence, name, next, Optional.of(claims));
-    }
-
-    private Optional<Revision> writeState(
-            Fence fence, String name, Stored<State> next, Optional<Revision> claims) {
-        var compares = new ArrayList<Compare>();
-        compares.add(holds(fence));
-        compares.add(new Compare.ModRevision(key(STATE, name), next.revision()));
-        var writes = new ArrayList<Operation>(List.of(put(key(STATE, name), next.value())));
-        claims.ifPresent(
-                revision -> {
-                    compares.add(new Compare.ModRevision(CLAIMS, revision));
-                    writes.add(put(CLAIMS, name));
-                });
-        var outcome = store.commitOverQuota(new Transaction(compares, writes, List.of()));
-        return outcome.succeeded() ? Optional.of(outcome.revision()) : Optional.empty();
+        return commit(
+                List.of(
+                        holds(fence),
+                        isAt(key(STATE, name), next.revision()),
+                        isAt(CLAIMS, claims)),
+                List.of(put(key(STATE, name), next.value()), put(CLAIMS, name)));
     }
 
     /** Ends a removal, unless the add-on was added again meanwhile. */
     boolean erase(Fence fence, String name, Revision spec) {
-        return store.commitOverQuota(
-                        new Transaction(
-                                List.of(
-                                        holds(fence),
-                                        new Compare.ModRevision(key(SPEC, name), spec)),
-                                List.of(
-                                        delete(SPEC, name),
-                                        delete(STATE, name),
-                                        delete(MANIFESTS, name),
-                                        delete(HOOKS, name)),
-                                List.of()))
-                .succeeded();
+        var deletes = Stream.of(SPEC, STATE, MANIFESTS, HOOKS).map(prefix -> delete(prefix, name));
+        return commit(List.of(holds(fence), isAt(key(SPEC, name), spec)), deletes.toList())
+                .isPresent();
     }
 
     /** Invalidates every earlier fence. */
     Fence takeFence() {
-        var outcome =
-                store.commitOverQuota(
-                        new Transaction(List.of(), List.of(put(FENCE, FENCE_NAME)), List.of()));
-        return new Fence(FENCE_NAMESPACE, FENCE_NAME, Long.toString(outcome.revision().value()));
+        Revision taken = commit(List.of(), List.of(put(FENCE, FENCE_NAME))).orElseThrow();
+        return new Fence(FENCE_NAMESPACE, FENCE_NAME, Long.toString(taken.value()));
     }
 
     boolean isSuperseded(Fence fence) {
         return revision(FENCE, Consistency.SERIALIZABLE).value() > fence.begin();
     }
 
+    private Optional<Revision> commit(List<Compare> compares, List<Operation> writes) {
+        var outcome = store.commitOverQuota(new Transaction(compares, writes, List.of()));
+        return outcome.succeeded() ? Optional.of(outcome.revision()) : Optional.empty();
+    }
+
     private static Compare holds(Fence fence) {
-        return new Compare.ModRevision(FENCE, new Revision(fence.begin()));
+        return isAt(FENCE, new Revision(fence.begin()));
+    }
+
+    private static Compare isAt(Bytes key, Revision revision) {
+        return new Compare.ModRevision(key, revision);
     }
 
     private Revision revision(Bytes key, Consistency consistency) {
@@ -268,6 +271,12 @@ record AddonStore(Store store) {
 
     private Optional<KeyValue> find(Bytes key, Consistency consistency) {
         return range(RangeRequest.of(key).with(consistency)).stream().findFirst();
+    }
+
+    private List<KeyValue> local(String prefix, Detail detail) {
+        KeyRange keys = KeyRange.prefix(Bytes.utf8(prefix));
+        return range(
+                new RangeRequest(keys, RangeOptions.ALL.with(detail), Consistency.SERIALIZABLE));
     }
 
     private List<KeyValue> range(RangeRequest request) {
@@ -288,6 +297,10 @@ record AddonStore(Store store) {
 
     private static Operation delete(String prefix, String name) {
         return new Operation.Delete(KeyRange.single(key(prefix, name)));
+    }
+
+    private static <T> Stored<T> stored(KeyValue entry, Class<T> type, T unreadable) {
+        return new Stored<>(decode(entry, type).orElse(unreadable), entry.modified());
     }
 
     /** Empty for a value that no key decrypts, which the store has logged. */

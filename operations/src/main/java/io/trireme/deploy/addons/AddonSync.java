@@ -1,5 +1,6 @@
 package io.trireme.deploy.addons;
 
+import io.trireme.api.GroupVersionKind;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.Fence;
@@ -10,7 +11,6 @@ import io.trireme.deploy.addons.AddonStore.Spec;
 import io.trireme.deploy.addons.AddonStore.State;
 import io.trireme.deploy.addons.AddonStore.Stored;
 import io.trireme.deploy.addons.Applier.Target;
-import io.trireme.deploy.addons.DynamicClient.Resource;
 import io.trireme.deploy.addons.Pruner.Leftover;
 import io.trireme.store.Consistency;
 import io.trireme.store.Revision;
@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** One pass over an add-on: it applies stage after stage, prunes, and records the result. */
@@ -41,6 +41,7 @@ final class AddonSync {
 
     private final Parts parts;
     private final String name;
+    private final Spec spec;
     private final BooleanSupplier superseded;
     private final Duration failingFor;
     private final Map<ObjectRef, Entry> inventory = new LinkedHashMap<>();
@@ -61,6 +62,7 @@ final class AddonSync {
             Fence fence,
             DynamicClient client,
             ObjectReader reader,
+            Predicate<GroupVersionKind> served,
             Applier applier) {}
 
     /** The spec, the fence or an inventory has changed, so the pass must begin again. */
@@ -72,7 +74,8 @@ final class AddonSync {
      * @param superseded whether the spec has changed since the pass began
      * @param failingFor how long the passes for this spec have had errors
      */
-    AddonSync(Parts parts, BooleanSupplier superseded, Duration failingFor) {
+    AddonSync(Parts parts, Spec spec, BooleanSupplier superseded, Duration failingFor) {
+        this.spec = spec;
         this.parts = parts;
         this.name = parts.ownership().addon();
         this.superseded = superseded;
@@ -86,7 +89,7 @@ final class AddonSync {
         for (Stage stage : Stage.values()) {
             var targets = new ArrayList<Target>();
             for (Manifest manifest : manifests) {
-                if (Stage.of(manifest.written()) == stage) {
+                if (Stage.of(manifest.written()) == stage && !isForeign(manifest)) {
                     findTarget(manifest, namespace).filter(this::want).ifPresent(targets::add);
                 }
             }
@@ -96,30 +99,31 @@ final class AddonSync {
                     findings.stream().skip(before).anyMatch(one -> one.phase() != Phase.HEALTHY);
             // Later stages need the kinds that this one defines.
             if (errors || (stage == Stage.DEFINITIONS && waits)) {
-                contestRest(manifests, namespace);
+                contestRest(manifests.stream().flatMap(one -> one.refs(namespace)));
                 return false;
             }
         }
         return true;
     }
 
-    /**
-     * Claims the objects of a Helm release.
-     *
-     * @param deployed whether they should all be healthy
-     */
-    void observe(List<Manifest> manifests, String namespace, boolean deployed)
-            throws InterruptedException {
+    /** Another program may have installed a chart's CRD since the plan. */
+    private boolean isForeign(Manifest manifest) throws InterruptedException {
+        var release = new Ownership(name, spec.releaseNamespace());
+        return !inventory.containsKey(manifest.written().inNamespace(""))
+                && RenderedChart.isForeign(manifest, release, parts.client());
+    }
+
+    /** Claims the objects of a Helm release, and prunes what Helm was not allowed to. */
+    void observe(Optional<HelmRelease> latest, List<Manifest> objects) throws InterruptedException {
+        String namespace = spec.releaseNamespace();
+        String result = spec.options().get(Change.HELM_RESULT);
+        // Until Helm has succeeded, objects and their kinds may be missing.
+        boolean deployed = result != null && latest.filter(one -> one.is("deployed")).isPresent();
         var targets = new ArrayList<Target>();
-        for (Manifest manifest : manifests) {
-            if (deployed
-                    || parts.client()
-                            .findResource(manifest.apiVersion(), manifest.written().kind())
-                            .isPresent()) {
-                findTarget(manifest, namespace)
-                        .filter(target -> wanted.putIfAbsent(target.object(), manifest) == null)
-                        .ifPresent(targets::add);
-            }
+        for (Manifest manifest : objects) {
+            (deployed ? findTarget(manifest, namespace) : locate(manifest, namespace))
+                    .filter(target -> wanted.putIfAbsent(target.object(), manifest) == null)
+                    .ifPresent(targets::add);
         }
         applyAll(
                 claim(targets),
@@ -127,31 +131,33 @@ final class AddonSync {
                     Health health = parts.applier().observe(target);
                     return deployed ? health : Health.HEALTHY;
                 });
+        if (result == null) {
+            report(Health.waiting(Finding.AWAITS_HELM));
+        } else if (!deployed) {
+            String gone =
+                    "Helm has no such release; repeat `trireme addon add`, or remove the add-on";
+            report(latest.map(HelmRelease::health).orElse(Health.failed(gone)));
+        } else if (!result.equals(latest.get().digest())) {
+            // Whoever may write the namespace's Secrets can write a revision, so it prunes nothing.
+            String remark = "Helm's revision is not from the last `addon add`; see `helm history`";
+            report(new Health(Phase.HEALTHY, remark));
+        } else if (!errors) {
+            prune();
+        }
     }
 
     /** Objects of stages that were not reached can be handed over too, instead of being pruned. */
-    private void contestRest(List<Manifest> manifests, String namespace) {
-        if (contested.isEmpty()) {
-            return;
+    private void contestRest(Stream<ObjectRef> objects) {
+        if (!contested.isEmpty()) {
+            var holders = Ownership.holders(parts.store().otherStates(name).value());
+            objects.filter(holders::containsKey).forEach(contested::add);
         }
-        var held = new HashSet<ObjectRef>();
-        for (State other : parts.store().otherStates(name).value().values()) {
-            other.inventory().forEach(entry -> held.add(entry.object()));
-        }
-        manifests.stream()
-                .flatMap(one -> Stream.of(one.ref(true, namespace), one.ref(false, namespace)))
-                .filter(held::contains)
-                .forEach(contested::add);
     }
 
     private boolean want(Target target) {
         Manifest other = wanted.putIfAbsent(target.object(), target.manifest());
         if (other != null) {
-            error(
-                    Finding.of(
-                            target.manifest(),
-                            target.object(),
-                            Health.failed("also defined at " + other.place())));
+            fail(target, "also defined at " + other.place());
         }
         return other == null;
     }
@@ -159,28 +165,26 @@ final class AddonSync {
     /** Records an error if the kind is not served. */
     private Optional<Target> findTarget(Manifest manifest, String namespace)
             throws InterruptedException {
-        ObjectRef written = manifest.written();
-        Optional<Resource> resource;
         try {
-            resource = parts.client().findResource(manifest.apiVersion(), written.kind());
+            Optional<Target> target = locate(manifest, namespace);
+            if (target.isEmpty()) {
+                // An operator that is still starting may define the kind.
+                Phase phase =
+                        starting || isWithin(SETTLING_GRACE) ? Phase.PROGRESSING : Phase.FAILED;
+                var health = new Health(phase, manifest.describeMissingKind());
+                error(Finding.of(manifest, manifest.written(), health));
+            }
+            return target;
         } catch (ApiClientException e) {
-            error(Finding.of(manifest, written, healthAfter(e)));
+            error(Finding.of(manifest, manifest.written(), healthAfter(e)));
             return Optional.empty();
         }
-        if (resource.isEmpty()) {
-            String message =
-                    "the cluster has no kind %s in %s"
-                            .formatted(written.kind(), manifest.apiVersion());
-            // An operator that is still starting may define the kind.
+    }
 
-            Health health =
-                    starting || isWithin(SETTLING_GRACE)
-                            ? Health.waiting(message)
-                            : Health.failed(message);
-            error(Finding.of(manifest, written, health));
-            return Optional.empty();
-        }
-        return Optional.of(new Target(manifest, resource.get(), namespace));
+    private Optional<Target> locate(Manifest manifest, String namespace)
+            throws InterruptedException {
+        var address = parts.client().locate(manifest.apiVersion(), manifest.written(), namespace);
+        return address.map(one -> new Target(manifest, one, namespace));
     }
 
     /** Adds objects to the stored inventory, and returns those that no other add-on has. */
@@ -189,22 +193,19 @@ final class AddonSync {
             return targets;
         }
         var others = parts.store().otherStates(name);
+        var holders = Ownership.holders(others.value());
         int before = inventory.size();
         for (Target target : targets) {
             ObjectRef object = target.object();
-            if (inventory.containsKey(object)) {
-                continue;
-            }
-            Optional<String> holder = Ownership.findHolder(object, others.value());
-            if (holder.isEmpty()) {
-                inventory.put(object, new Entry(object, target.manifest().apiVersion(), ""));
+            if (inventory.containsKey(object) || !holders.containsKey(object)) {
+                inventory.putIfAbsent(
+                        object, new Entry(object, target.manifest().apiVersion(), ""));
                 continue;
             }
             contested.add(object);
             // Add-ons often share a namespace. The first one applies it.
             if (!object.hasKind("Namespace")) {
-                String message = "it belongs to the add-on " + holder.get();
-                error(Finding.of(target.manifest(), object, Health.failed(message)));
+                fail(target, "it belongs to the add-on " + holders.get(object));
             }
         }
         if (inventory.size() > before) {
@@ -243,11 +244,12 @@ final class AddonSync {
     }
 
     /** Deletes what the manifests no longer have. A stage is gone before the one below begins. */
-    void prune(Spec spec) throws InterruptedException {
+    void prune() throws InterruptedException {
         parts.applier().retain(wanted.keySet());
         List<Entry> leftovers =
                 inventory.values().stream()
                         .filter(entry -> !wanted.containsKey(entry.object()))
+                        .sorted(Pruner.ORDER)
                         .toList();
         if (leftovers.isEmpty()) {
             return;
@@ -255,35 +257,29 @@ final class AddonSync {
         Map<String, State> others = parts.store().otherStates(name).value();
         var pruner = new Pruner(name, spec, parts.client(), parts.reader());
         int before = findings.size();
-        for (Stage stage : List.of(Stage.values()).reversed()) {
-            for (Entry entry : leftovers) {
-                if (Stage.of(entry.object()) == stage) {
-                    requireCurrent();
-                    try {
-                        prune(entry.object(), pruner.inspect(entry, others));
-                    } catch (ApiClientException e) {
-                        error(Finding.of(entry.object().toString(), healthAfter(e)));
-                        return;
-                    }
-                }
+        Stage stage = Stage.of(leftovers.getFirst().object());
+        for (Entry entry : leftovers) {
+            if (Stage.of(entry.object()) != stage && findings.size() > before) {
+                return;
             }
-            if (findings.size() > before) {
+            stage = Stage.of(entry.object());
+            requireCurrent();
+            try {
+                Optional<Leftover> found = pruner.inspect(entry, others);
+                switch (found.map(one -> one.decision().fate()).orElse(Ownership.Fate.RELEASE)) {
+                    case RELEASE -> inventory.remove(entry.object());
+                    case KEEP -> kept.add(entry.object());
+                    case DELETE -> delete(entry.object(), found.orElseThrow());
+                }
+            } catch (ApiClientException e) {
+                error(Finding.of(entry.object().toString(), healthAfter(e)));
                 return;
             }
         }
     }
 
-    private void prune(ObjectRef object, Optional<Leftover> found) throws InterruptedException {
-        switch (found.map(one -> one.decision().fate()).orElse(Ownership.Fate.RELEASE)) {
-            case RELEASE -> inventory.remove(object);
-            case KEEP -> kept.add(object);
-            case DELETE -> delete(object, found.orElseThrow());
-        }
-    }
-
     private void delete(ObjectRef object, Leftover leftover) throws InterruptedException {
-        parts.client().delete(leftover.resource(), object, leftover.live());
-        var remaining = parts.client().find(leftover.resource(), object);
+        var remaining = parts.client().delete(leftover.address(), leftover.live(), "Background");
         if (remaining.isEmpty()) {
             inventory.remove(object);
             return;
@@ -294,8 +290,10 @@ final class AddonSync {
         findings.add(Finding.of(object.toString(), Health.waiting(message)));
     }
 
-    void fail(String message) {
-        error(Finding.of("", Health.failed(message)));
+    /** Adds a finding about the whole add-on. */
+    void report(Health health) {
+        findings.add(Finding.of("", health));
+        errors |= health.phase() == Phase.FAILED;
     }
 
     /** Whether a request failed, or a manifest could not be applied. */
@@ -310,25 +308,23 @@ final class AddonSync {
                 .orElse(Phase.HEALTHY);
     }
 
-    /** Writes the state if it has changed, and returns whether it had. */
-    boolean record(String version) {
+    /** Writes the state if it has changed, and returns whether its phase has. */
+    boolean record() {
+        findings.sort(Comparator.comparing(Finding::phase));
         var next =
                 new State(
-                        version,
+                        spec.version(),
                         phase(),
-                        findings.stream()
-                                .sorted(Comparator.comparing(Finding::phase))
-                                .limit(FINDINGS_MAX)
-                                .toList(),
+                        findings.stream().limit(FINDINGS_MAX).toList(),
                         List.copyOf(inventory.values()),
                         List.copyOf(contested),
                         List.copyOf(kept));
-        if (next.equals(stored.value())) {
-            return false;
+        State last = stored.value();
+        if (!next.equals(last)) {
+            var write = new Stored<>(next, stored.revision());
+            written(next, parts.store().writeState(parts.fence(), name, write));
         }
-        var write = new Stored<>(next, stored.revision());
-        written(next, parts.store().writeState(parts.fence(), name, write));
-        return true;
+        return next.phase() != last.phase();
     }
 
     private void written(State next, Optional<Revision> revision) {
@@ -341,8 +337,8 @@ final class AddonSync {
         }
     }
 
-    void report(Finding finding) {
-        findings.add(finding);
+    private void fail(Target target, String message) {
+        error(Finding.of(target.manifest(), target.object(), Health.failed(message)));
     }
 
     private void error(Finding finding) {

@@ -1,14 +1,15 @@
 package io.trireme.deploy.addons;
 
-import io.trireme.api.GroupVersionKind;
+import com.google.common.base.Stopwatch;
+
 import io.trireme.api.text.Sha256;
 import io.trireme.deploy.addons.AddonStatus.Phase;
 import io.trireme.deploy.addons.AddonStore.Spec;
 import io.trireme.deploy.addons.AddonSync.OutdatedException;
 import io.trireme.deploy.addons.Change.Action;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.loop.RetryLoop;
 import io.trireme.store.Revision;
-import io.trireme.store.StoreException;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,15 +18,12 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 
 /** The thread that repeats {@link AddonSync} for one add-on, during one term of the leader. */
 final class AddonWorker implements ManifestBudget.Holder {
     private static final Logger log = LoggerFactory.getLogger(AddonWorker.class);
 
-    private static final Duration PAUSE_MIN = Duration.ofMillis(250);
+    private static final Duration PAUSE_MIN = Duration.ofMillis(100);
     private static final Duration PAUSE_MAX = Duration.ofSeconds(10);
 
     /** The longest pause while objects only need time. */
@@ -33,81 +31,57 @@ final class AddonWorker implements ManifestBudget.Holder {
 
     private final String name;
     private final AddonSync.Parts parts;
-    private final Predicate<GroupVersionKind> served;
     private final ManifestBudget budget;
-    private final Semaphore wakeUps = new Semaphore(0);
-    private final Thread thread;
+    private final RetryLoop loop;
     private volatile Spec latest;
-    private volatile boolean stopped;
     private Optional<Bundle> bundle = Optional.empty();
-    private ReleaseObserver release = new ReleaseObserver();
-    private boolean dropped;
+    private RenderedChart release = new RenderedChart("");
     private String version = "";
-    private boolean failing;
-    private long failingSinceNanos;
+    private final Stopwatch failing = Stopwatch.createUnstarted();
     private Duration pause = PAUSE_MIN;
-    private Phase logged = Phase.PROGRESSING;
 
-    AddonWorker(
-            AddonSync.Parts parts,
-            Predicate<GroupVersionKind> served,
-            ManifestBudget budget,
-            Spec spec) {
+    AddonWorker(AddonSync.Parts parts, ManifestBudget budget, Spec spec) {
         this.budget = budget;
         this.name = parts.ownership().addon();
         this.parts = parts;
-        this.served = served;
         this.latest = spec;
-        this.thread = Thread.ofVirtual().name("addon-" + name).unstarted(this::run);
+        RetryLoop.Step step = () -> budget.run(this, this::attempt);
+        this.loop = new RetryLoop("addon-" + name, "cannot sync the add-on", PAUSE_WAITING, step);
     }
 
     void start() {
-        thread.start();
+        loop.start();
     }
 
     /** Begins a pass at once if the spec has changed. */
     void offer(Spec spec) {
         if (!spec.equals(latest)) {
             latest = spec;
-            wakeUps.release();
+            loop.wake();
         }
     }
 
-    /** Does not wait for the thread: the fence rejects its writes once another has taken over. */
+    /** The thread may outlast this: the fence rejects its writes once another has taken over. */
     void stop() {
-        stopped = true;
-        thread.interrupt();
-    }
-
-    private void run() {
-        try {
-            while (!stopped) {
-                var _ =
-                        wakeUps.tryAcquire(
-                                budget.run(this, this::attempt).toMillis(), TimeUnit.MILLISECONDS);
-            }
-        } catch (InterruptedException _) {
-            // Stopped.
-        } finally {
-            budget.release(this);
-        }
+        loop.close();
+        budget.release(this);
     }
 
     @Override
     public boolean mustUnpack() {
-        return dropped || !latest.version().equals(version);
+        return !latest.version().equals(version) || (bundle.isEmpty() && !latest.removes());
     }
 
     @Override
     public long unpackedBytes() {
-        return bundle.map(Bundle::sizeBytes).orElse(0L) + release.sizeBytes();
+        // A release takes its text, and as much again for its objects.
+        return bundle.map(Bundle::sizeBytes).orElse(0L) + 2L * release.text().length();
     }
 
     @Override
     public void dropUnpacked() {
         bundle = Optional.empty();
-        release = new ReleaseObserver();
-        dropped = true;
+        release = new RenderedChart("");
     }
 
     private Duration attempt() throws InterruptedException {
@@ -115,15 +89,6 @@ final class AddonWorker implements ManifestBudget.Holder {
             return sync(latest);
         } catch (OutdatedException _) {
             return PAUSE_MIN;
-        } catch (StoreException.Unavailable | StoreException.OutcomeUnknown e) {
-            // Other parts report a lost quorum.
-            log.atDebug().addKeyValue("addon", name).setCause(e).log("cannot sync the add-on");
-            return Duration.ofSeconds(1);
-        } catch (RuntimeException e) {
-            if (!stopped) {
-                log.atWarn().addKeyValue("addon", name).setCause(e).log("cannot sync the add-on");
-            }
-            return PAUSE_MAX;
         }
     }
 
@@ -132,63 +97,66 @@ final class AddonWorker implements ManifestBudget.Holder {
         if (!spec.version().equals(version)) {
             version = spec.version();
             bundle = Optional.empty();
-            failing = false;
+            failing.reset();
             pause = PAUSE_MIN;
             parts.client().forgetKinds();
         }
-        Duration failingFor =
-                failing ? Duration.ofNanos(System.nanoTime() - failingSinceNanos) : Duration.ZERO;
-        var pass = new AddonSync(parts, () -> stopped || !spec.equals(latest), failingFor);
+        var pass = new AddonSync(parts, spec, () -> !spec.equals(latest), failing.elapsed());
         try {
             if (!spec.removes()) {
                 apply(pass, spec);
             } else if (spec.action() == Action.REMOVE && !awaitsHook(pass, spec)) {
-                pass.prune(spec);
+                pass.prune();
             }
         } catch (ConfigException e) {
-            pass.fail(e.getMessage());
+            pass.report(Health.failed(e.getMessage()));
         }
         if (spec.removes() && pass.phase() == Phase.HEALTHY) {
             erase(spec);
             return PAUSE_MAX;
         }
-        boolean changed = pass.record(version);
-        if (!failing) {
-            failingSinceNanos = System.nanoTime();
-        }
-        failing = pass.hasErrors();
-        if (changed && pass.phase() != logged) {
-            logged = pass.phase();
+        if (pass.record()) {
             log.atInfo()
                     .addKeyValue("addon", name)
-                    .addKeyValue("phase", logged)
+                    .addKeyValue("phase", pass.phase())
                     .log("add-on changed");
+        }
+        if (!pass.hasErrors()) {
+            failing.reset();
+        } else if (!failing.isRunning()) {
+            failing.start();
         }
         if (pass.phase() == Phase.HEALTHY) {
             pause = PAUSE_MIN;
             return PAUSE_MAX;
         }
         parts.client().forgetKinds();
-        Duration limit = failing ? PAUSE_MAX : PAUSE_WAITING;
+        Duration limit = pass.hasErrors() ? PAUSE_MAX : PAUSE_WAITING;
         pause = Collections.min(List.of(pause.plus(pause.dividedBy(2)), limit));
         return pause;
     }
 
     private void apply(AddonSync pass, Spec spec) throws InterruptedException {
         Bundle current = bundle(spec);
-        if (!awaitsHook(pass, spec) && pass.apply(current.select(served), current.namespace())) {
+        List<Manifest> manifests = current.select(parts.served());
+        if (!awaitsHook(pass, spec) && pass.apply(manifests, current.namespace())) {
             if (spec.isRelease()) {
-                release.sync(parts, pass, spec);
+                observe(pass, spec.releaseNamespace());
             } else {
-                pass.prune(spec);
+                pass.prune();
             }
         }
-        current.findMissingKinds(served)
-                .ifPresent(
-                        text ->
-                                pass.report(
-                                        AddonStatus.Finding.of(
-                                                "", new Health(Phase.HEALTHY, text))));
+        current.findMissingKinds(parts.served())
+                .ifPresent(text -> pass.report(new Health(Phase.HEALTHY, text)));
+    }
+
+    private void observe(AddonSync pass, String namespace) throws InterruptedException {
+        var found = HelmRelease.findLatest(parts.client(), namespace, name, HelmRelease.CURRENT);
+        String text = found.map(HelmRelease::manifest).orElse("");
+        if (!text.equals(release.text())) {
+            release = new RenderedChart(text);
+        }
+        pass.observe(found, release.manifests());
     }
 
     /**
@@ -200,10 +168,10 @@ final class AddonWorker implements ManifestBudget.Holder {
             return false;
         }
         for (String event : parts.store().unfinishedEvents(name, spec)) {
-            if (!Hook.of(List.of(event), bundle(spec).hooks()).isEmpty()) {
-                pass.fail(
-                        event
-                                + " hook: it has not finished; repeat the command, so that Helm runs it");
+            if (bundle(spec).hooks().stream().anyMatch(one -> Hook.of(one).runsAt(event))) {
+                String cause =
+                        " hook: it has not finished; repeat the command, so that Helm runs it";
+                pass.report(Health.failed(event + cause));
                 return event.startsWith("pre-");
             }
         }
@@ -227,7 +195,6 @@ final class AddonWorker implements ManifestBudget.Holder {
                 throw new OutdatedException();
             }
             bundle = Optional.of(Bundle.unpack(packed));
-            dropped = false;
         }
         return bundle.get();
     }

@@ -28,13 +28,13 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The add-ons of one server: any server plans, stores and lists them, and the leader applies. */
 public final class Addons implements StatusSource {
@@ -43,15 +43,17 @@ public final class Addons implements StatusSource {
     private static final int ADDONS_MAX = 100;
     private static final int SOURCE_LENGTH_MAX = 1_000;
     private static final Duration POLL = Duration.ofSeconds(1);
-    private static final int POLLS_PER_WARNING = 5;
+    private static final Duration PAUSE = Duration.ofMillis(10);
 
     private final AddonStore store;
     private final ObjectReader reader;
     private final ResourceCatalog catalog;
     private final Supplier<ApiClient> admin;
     private final IngressAddon ingress;
-    private volatile List<String> failed = List.of();
-    private long polls;
+    private volatile Failures failures = new Failures(List.of(), List.of());
+
+    /** Spares each status the reading of all inventories, while they have these revisions. */
+    private record Failures(List<Revision> revisions, List<Problem> problems) {}
 
     /**
      * @param store encrypts what it writes
@@ -88,43 +90,40 @@ public final class Addons implements StatusSource {
         NextChange next = store.nextSpec();
         Map<String, Spec> specs = store.localSpecs();
         controller.step(leads.getAsBoolean(), specs);
-        if (polls++ % POLLS_PER_WARNING == 0 || specs.isEmpty()) {
-            failed =
-                    statuses(specs).stream()
-                            .filter(one -> one.phase() == Phase.FAILED)
-                            .map(AddonStatus::name)
-                            .toList();
-        }
-        return specs.isEmpty() ? next.await() : POLL;
+        // No key announces a change of leader.
+        var _ = (specs.isEmpty() ? next : next.within(POLL)).await();
+        return PAUSE;
     }
 
     @Override
     public List<Problem> problems(ServerReports servers) {
-        return failed.stream()
-                .map(name -> "the add-on " + name + " has failed")
-                .map(text -> Problem.error("addon-failed", text, "trireme addon list"))
-                .toList();
+        List<Revision> revisions = store.localRevisions();
+        Failures known = failures;
+        if (!known.revisions().equals(revisions)) {
+            var problems =
+                    localStatuses()
+                            .filter(one -> one.phase() == Phase.FAILED)
+                            .map(one -> "the add-on " + one.name() + " has failed")
+                            .map(text -> Problem.error("addon-failed", text, "trireme addon list"));
+            known = new Failures(revisions, problems.toList());
+            failures = known;
+        }
+        return known.problems();
     }
 
     /** Linearizable. */
     List<AddonStatus> list() {
         store.catchUp();
-        return statuses(store.localSpecs());
+        return localStatuses().toList();
     }
 
-    private List<AddonStatus> statuses(Map<String, Spec> specs) {
-        var statuses = new ArrayList<AddonStatus>();
-        specs.forEach(
-                (name, spec) ->
-                        statuses.add(
-                                status(
-                                        name,
-                                        spec,
-                                        store.state(name, Consistency.SERIALIZABLE).value())));
-        return statuses;
+    private Stream<AddonStatus> localStatuses() {
+        return store.localSpecs().entrySet().stream()
+                .map(one -> status(one.getKey(), one.getValue()));
     }
 
-    private static AddonStatus status(String name, Spec spec, State state) {
+    private AddonStatus status(String name, Spec spec) {
+        State state = store.state(name, Consistency.SERIALIZABLE).value();
         boolean current = state.version().equals(spec.version());
         Phase phase = current ? state.phase() : Phase.PROGRESSING;
         return new AddonStatus(
@@ -141,19 +140,14 @@ public final class Addons implements StatusSource {
     AddonRoutes.Context context(String name) {
         Optional<Spec> spec = store.findSpec(name).map(Stored::value);
         Optional<Bundle> bundle = spec.flatMap(_ -> findBundle(name));
+        Optional<String> release = spec.filter(Spec::isRelease).map(Spec::releaseNamespace);
         return new AddonRoutes.Context(
-                bundle.map(Bundle::namespace)
-                        .or(() -> spec.filter(Spec::isRelease).map(Spec::releaseNamespace)),
-                spec.filter(one -> !store.unfinishedEvents(name, one).contains("post-install"))
-                        .isPresent(),
-                bundle.flatMap(Bundle::chart)
-                        .filter(one -> !one.valuesDigest().isEmpty())
-                        .isPresent(),
+                release.or(() -> bundle.map(Bundle::namespace)),
+                spec.isPresent()
+                        && !store.unfinishedEvents(name, spec.get()).contains("post-install"),
+                !bundle.flatMap(Bundle::chart).map(Bundle.Chart::valuesDigest).orElse("").isEmpty(),
                 List.of(),
-                Optional.of(
-                        bundle.isPresent() && !spec.get().isRelease()
-                                ? store.manifests(name)
-                                : ""));
+                Optional.of(bundle.isPresent() && release.isEmpty() ? store.manifests(name) : ""));
     }
 
     private Optional<Bundle> findBundle(String name) {
@@ -165,39 +159,34 @@ public final class Addons implements StatusSource {
         }
     }
 
-    Change.Plan plan(Change change) throws InterruptedException {
-        Optional<Spec> before = store.findSpec(change.name()).map(Stored::value);
-        String version = before.map(Spec::version).orElse("");
-        Draft draft = draft(change, before, version);
-        var planner =
-                new ChangePlanner(
-                        change,
-                        new DynamicClient(admin.get()),
-                        store.state(change.name(), Consistency.LINEARIZABLE).value(),
-                        store.otherStates(change.name()).value(),
-                        draft.spec().isRelease() && before.map(Spec::isRelease).orElse(true));
-        planner.plan(draft, this::isServed, reader);
-        if (change.flag(Change.DEFAULT_NAME)
+    Change.Plan plan(Change given) throws InterruptedException {
+        Optional<Spec> before = store.findSpec(given.name()).map(Stored::value);
+        Change change = complete(given, before);
+        Spec spec = Spec.of(change, before.map(Spec::version).orElse(""));
+        var ownership = new Ownership(change.name(), spec.releaseNamespace());
+        var client = new DynamicClient(admin.get());
+        boolean helmHasFields = spec.isRelease() && before.map(Spec::isRelease).orElse(true);
+        String manager = helmHasFields ? HelmRelease.FIELD_MANAGER : ownership.fieldManager();
+        var validator =
+                Optional.of(new Validator(ownership, client, manager))
+                        .filter(_ -> given.flag(Change.VALIDATE));
+        var planner = new ChangePlanner(ownership, client, store, validator);
+        if (!change.removes()) {
+            planner.planApply(Bundle.unpack(change.manifests()), this::isServed);
+        }
+        if (given.flag(Change.DEFAULT_NAME)
                 && before.filter(old -> !old.removes()).isPresent()
                 && planner.sharesNoObject()
-                && !isSameFile(change.source(), before.orElseThrow().source())) {
+                && !isSameFile(change.source(), before.get().source())) {
             throw new RejectedException(
                     "the add-on %1$s, from %2$s, has none of these objects. Pass --name with another name to add them, or --name %1$s to replace it. Nothing was changed"
-                            .formatted(change.name(), before.orElseThrow().source()));
+                            .formatted(change.name(), before.get().source()));
         }
-        var notes = new ArrayList<>(planner.notes());
-        if (change.action() == Action.ENABLE) {
-            notes.addAll(ingress.notes(draft.spec().options()));
-        }
-        draft.bundle()
-                .flatMap(bundle -> bundle.findMissingKinds(this::isServed))
-                .ifPresent(notes::add);
-        return new Change.Plan(
-                version,
-                !before.equals(Optional.of(draft.spec())),
-                planner.steps(),
-                planner.unchanged(),
-                notes);
+        planner.planPrune(spec, reader);
+        return planner.finish(
+                spec.version(),
+                !before.equals(Optional.of(spec)),
+                change.action() == Action.ENABLE ? ingress.notes(spec.options()) : List.of());
     }
 
     /** The path may hold a version, such as v2 or 1.4. */
@@ -224,13 +213,14 @@ public final class Addons implements StatusSource {
                             + change.name()
                             + " has changed since the plan; run the command again");
         }
-        Draft draft = draft(change, before, submission.version());
-        // The command first has the add-on forgotten, because its objects would be pruned.
-        if (draft.spec().isRelease() && before.filter(old -> !old.isRelease()).isPresent()) {
-            throw new RejectedException("the servers still apply the add-on " + change.name());
+        Change whole = complete(change, before);
+        if (!whole.removes()) {
+            // Manifests that cannot be read must not replace the stored ones.
+            var _ = Bundle.unpack(whole.manifests());
         }
+        Spec spec = Spec.of(whole, submission.version());
         Revision revision = stored.map(Stored::revision).orElse(Revision.ZERO);
-        if (!store.submit(change.name(), revision, draft.spec(), draft.manifests())) {
+        if (!store.submit(change.name(), revision, spec, whole.manifests())) {
             throw new IOException("the add-on was written meanwhile");
         }
         log.atInfo()
@@ -240,26 +230,45 @@ public final class Addons implements StatusSource {
                 .log("add-on submitted");
     }
 
-    private Draft draft(Change change, Optional<Spec> before, String version) {
+    /** Adds what a change takes from the stored add-on, and a built-in add-on's manifests. */
+    private Change complete(Change change, Optional<Spec> before) {
         requireAllowed(change, before);
+        String name = change.name();
+        var options = new TreeMap<>(before.map(Spec::options).orElse(Map.of()));
         return switch (change.action()) {
-            case REMOVE, FORGET -> Draft.ofRemoval(change, before.orElseThrow(), version);
-            case ADD -> Draft.ofFiles(change, Bundle.unpack(change.manifests()), version);
+            case ADD -> change;
+            case REMOVE, FORGET ->
+                    new Change(
+                            name,
+                            change.action(),
+                            before.orElseThrow().source(),
+                            "",
+                            options,
+                            change.deleteData());
             case ENABLE -> {
-                var options = new TreeMap<>(before.map(Spec::options).orElse(Map.of()));
                 options.putAll(change.options());
                 options.values().removeIf(String::isEmpty);
-                yield Draft.ofBuiltIn(ingress.render(options), options, version);
+                String manifests = ingress.render(options).pack();
+                yield new Change(name, Action.ENABLE, "built-in", manifests, options, false);
             }
         };
     }
 
+    private void requireVersion(ClusterVersion needed, String feature) {
+        if (!store.store().clusterVersion().isAtLeast(needed)) {
+            throw new RejectedException(
+                    "%s needs cluster version %s; upgrade all servers, and run `trireme upgrade finish`. Nothing was changed"
+                            .formatted(feature, needed));
+        }
+    }
+
     private void requireAllowed(Change change, Optional<Spec> before) {
         String name = change.name();
-        if (!store.store().clusterVersion().isAtLeast(ClusterVersion.OPERATIONS)) {
-            throw new RejectedException(
-                    "add-ons need cluster version %s; upgrade all servers, and run `trireme upgrade finish`"
-                            .formatted(ClusterVersion.OPERATIONS));
+        boolean release = change.options().containsKey(Change.HELM_NAMESPACE);
+        requireVersion(ClusterVersion.OPERATIONS, "an add-on");
+        // A leader of release 0.4.0 would prune all objects, since a release stores only CRDs.
+        if (release && before.filter(old -> !old.isRelease()).isPresent()) {
+            requireVersion(ClusterVersion.HELM_HANDOVER, "handing " + name + " over to Helm");
         }
         requireValidName(name);
         if (change.source().length() > SOURCE_LENGTH_MAX) {
@@ -267,10 +276,8 @@ public final class Addons implements StatusSource {
         }
         if (change.action() == Action.ENABLE && !name.equals(IngressAddon.NAME)) {
             throw new ConfigException(
-                    "there is no built-in add-on "
-                            + name
-                            + "; the only one is "
-                            + IngressAddon.NAME);
+                    "there is no built-in add-on %s; the only one is %s"
+                            .formatted(name, IngressAddon.NAME));
         }
         if (before.isEmpty() && change.removes()) {
             throw new RejectedException(
@@ -279,11 +286,10 @@ public final class Addons implements StatusSource {
         if (before.isEmpty() && store.localSpecs().size() >= ADDONS_MAX) {
             throw new RejectedException("a cluster has at most " + ADDONS_MAX + " add-ons");
         }
-        if (change.action() != Action.FORGET
-                && !change.options().containsKey(Change.HELM_NAMESPACE)
-                && (change.source().startsWith(AddonStatus.CHART)
-                        || before.filter(old -> old.source().startsWith(AddonStatus.CHART))
-                                .isPresent())) {
+        boolean chart =
+                change.source().startsWith(AddonStatus.CHART)
+                        || before.filter(Spec::isChart).isPresent();
+        if (chart && !release && change.action() != Action.FORGET) {
             throw new RejectedException(
                     name
                             + " is a chart, which needs --chart and a `trireme` command as new as the servers. Nothing was changed");

@@ -8,7 +8,7 @@ import io.trireme.api.status.ApiStatus;
 import io.trireme.api.text.Sha256;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.client.ApiClientException;
-import io.trireme.deploy.addons.DynamicClient.Resource;
+import io.trireme.deploy.addons.DynamicClient.Address;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -40,16 +40,9 @@ final class Applier {
      *
      * @param namespace the add-on's
      */
-    record Target(Manifest manifest, Resource resource, String namespace) {
+    record Target(Manifest manifest, Address address, String namespace) {
         ObjectRef object() {
-            return manifest.ref(resource.namespaced(), namespace);
-        }
-
-        /** Whether an apply failed because a Job's template cannot be changed. */
-        boolean needsReplacing(ApiClientException e) {
-            return object().hasKind("Job.batch")
-                    && e.isInvalid()
-                    && e.getMessage().contains("field is immutable");
+            return address.object();
         }
     }
 
@@ -62,7 +55,7 @@ final class Applier {
             String resourceVersion,
             String content,
             Health health,
-            TakenFields.Result taken) {}
+            TakenFields taken) {}
 
     Applier(Ownership ownership, DynamicClient client, ObjectReader reader) {
         this.ownership = ownership;
@@ -76,41 +69,59 @@ final class Applier {
     Health ensure(Target target, boolean appliedBefore) throws InterruptedException {
         Manifest manifest = target.manifest();
         ObjectRef object = target.object();
-        Optional<Seen> last =
-                Optional.ofNullable(seen.get(object))
-                        .filter(one -> one.manifest().equals(manifest.digest()));
+        Optional<Seen> last = findSeen(object, manifest.digest());
+        TakenFields taken = last.map(Seen::taken).orElse(TakenFields.NONE);
         if (last.filter(one -> isSettled(target, one)).isPresent()) {
-            return last.get().taken().remark(Health.HEALTHY);
+            return taken.remark(Health.HEALTHY);
         }
-        Optional<JsonNode> found = client.find(target.resource(), object);
-        if (found.isEmpty() && appliedBefore && runsOnce(target)) {
+        Optional<JsonNode> found = client.find(target.address());
+        if (found.isEmpty() && appliedBefore && runsOnce(manifest)) {
             return Health.HEALTHY;
         }
-        boolean unchanged =
-                last.isPresent() && found.map(Applier::content).equals(last.map(Seen::content));
-        TakenFields.Result taken = last.map(Seen::taken).orElse(TakenFields.Result.NONE);
-        JsonNode live;
-        if (unchanged) {
-            live = found.orElseThrow();
-        } else {
-            ObjectNode body = ownership.mark(manifest, object);
-            if (found.isPresent()) {
-                taken = TakenFields.leave(ownership, object, found.get(), body, taken.taken());
-                takeOverFields(target, found.get());
-            }
-            live = apply(target, body, found.filter(_ -> !appliedBefore));
+        if (last.isPresent() && found.map(Applier::content).equals(last.map(Seen::content))) {
+            return note(object, manifest.digest(), found.orElseThrow(), taken);
         }
+        ObjectNode body = ownership.mark(manifest, object);
+        if (found.isPresent()) {
+            taken = TakenFields.leave(ownership, object, found.get(), body, taken);
+            JsonNode managers = EarlierManagers.plan(ownership, object, found.get());
+            client.setManagedFields(target.address(), found.get(), managers);
+        }
+        JsonNode live = apply(target, body, found.filter(_ -> !appliedBefore));
+        return note(object, manifest.digest(), live, taken);
+    }
+
+    /** Returns the health of a release's object. Helm gets the fields that the add-on applied. */
+    Health observe(Target target) throws InterruptedException {
+        // What an apply has seen was not handed over yet.
+        if (findSeen(target.object(), "").filter(one -> isSettled(target, one)).isPresent()) {
+            return Health.HEALTHY;
+        }
+        Optional<JsonNode> live = client.find(target.address());
+        if (live.isEmpty()) {
+            return runsOnce(target.manifest())
+                    ? Health.HEALTHY
+                    : Health.failed("it is missing; repeat `trireme addon add`");
+        }
+        if (ownership.owns(live.get())) {
+            client.setManagedFields(
+                    target.address(),
+                    live.get(),
+                    EarlierManagers.giveToHelm(ownership, live.get()));
+        }
+        return note(target.object(), "", live.get(), TakenFields.NONE);
+    }
+
+    /** Remembers a live object, and returns its health. */
+    private Health note(ObjectRef object, String digest, JsonNode live, TakenFields taken) {
         Health health = Health.of(object, live);
         String version = live.at("/metadata/resourceVersion").asString("");
-        seen.put(object, new Seen(manifest.digest(), version, content(live), health, taken));
+        seen.put(object, new Seen(digest, version, content(live), health, taken));
         return taken.remark(new Causes(reader).explain(object, live, health));
     }
 
-    private void takeOverFields(Target target, JsonNode live) throws InterruptedException {
-        var planned = EarlierManagers.plan(ownership, target.object(), live);
-        if (planned.isPresent()) {
-            client.setManagedFields(target.resource(), target.object(), live, planned.get());
-        }
+    private Optional<Seen> findSeen(ObjectRef object, String digest) {
+        return Optional.ofNullable(seen.get(object)).filter(one -> one.manifest().equals(digest));
     }
 
     /**
@@ -119,74 +130,32 @@ final class Applier {
     private JsonNode apply(Target target, ObjectNode body, Optional<JsonNode> outdated)
             throws InterruptedException {
         try {
-            return send(target, body);
+            return client.apply(target.address(), body, ownership.fieldManager());
         } catch (ApiClientException e) {
-            if (outdated.isEmpty() || !target.needsReplacing(e)) {
+            if (e.isNotFound() && target.object().namespace().equals(target.namespace())) {
+                // The add-on's namespace is never pruned, since others may use it.
+                client.createNamespace(target.namespace());
+            } else if (outdated.isPresent() && Validator.needsReplacing(target.object(), e)) {
+                deleteJob(target, outdated.get());
+            } else {
                 throw e;
             }
         }
+        return client.apply(target.address(), body, ownership.fieldManager());
+    }
+
+    private void deleteJob(Target target, JsonNode outdated) throws InterruptedException {
         // An invalid Job must not cost the old one.
-        ObjectRef standIn = Validator.standIn(target.object());
+        Address standIn = Validator.standIn(target.address());
         client.dryRun(
-                target.resource(),
                 standIn,
-                ownership.mark(target.manifest(), standIn),
+                ownership.mark(target.manifest(), standIn.object()),
                 ownership.fieldManager());
-        client.deleteInForeground(target.resource(), target.object(), outdated.get());
-        if (client.find(target.resource(), target.object()).isPresent()) {
+        if (client.delete(target.address(), outdated, "Foreground").isPresent()) {
             // A conflict is retried, and the inventory does not record the manifest as applied.
             throw new ApiClientException(
                     ApiStatus.bare(409, "Conflict", "the earlier Job's pods have not stopped yet"));
         }
-        return send(target, body);
-    }
-
-    /** Creates the add-on's namespace if needed. That is never pruned, since others may use it. */
-    private JsonNode send(Target target, ObjectNode body) throws InterruptedException {
-        ObjectRef object = target.object();
-        try {
-            return client.apply(target.resource(), object, body, ownership.fieldManager());
-        } catch (ApiClientException e) {
-            if (!e.isNotFound() || !object.namespace().equals(target.namespace())) {
-                throw e;
-            }
-        }
-        client.createNamespace(target.namespace());
-        return client.apply(target.resource(), object, body, ownership.fieldManager());
-    }
-
-    /** Returns the health of a release's object. Helm gets the fields that the add-on applied. */
-    Health observe(Target target) throws InterruptedException {
-        ObjectRef object = target.object();
-        // What an apply has seen was not handed over yet.
-        Optional<Seen> last =
-                Optional.ofNullable(seen.get(object)).filter(one -> one.manifest().isEmpty());
-        if (last.filter(one -> isSettled(target, one)).isPresent()) {
-            return Health.HEALTHY;
-        }
-        Optional<JsonNode> live = client.find(target.resource(), object);
-        if (live.isEmpty()) {
-            return runsOnce(target)
-                    ? Health.HEALTHY
-                    : Health.failed("it is missing; repeat `trireme addon add`");
-        }
-        if (ownership.owns(live.get())) {
-            client.setManagedFields(
-                    target.resource(),
-                    object,
-                    live.get(),
-                    EarlierManagers.giveToHelm(ownership, live.get()));
-        }
-        Health health = Health.of(object, live.get());
-        seen.put(
-                object,
-                new Seen(
-                        "",
-                        live.get().at("/metadata/resourceVersion").asString(""),
-                        "",
-                        health,
-                        TakenFields.Result.NONE));
-        return new Causes(reader).explain(object, live.get(), health);
     }
 
     void retain(Set<ObjectRef> objects) {
@@ -195,7 +164,7 @@ final class Applier {
 
     private boolean isSettled(Target target, Seen last) {
         ObjectRef object = target.object();
-        GroupResource resource = target.resource().of(object);
+        var resource = new GroupResource(object.group(), target.address().plural());
         return last.health().equals(Health.HEALTHY)
                 && CACHED.contains(resource)
                 && reader.findVersion(resource, object.namespace(), object.name())
@@ -203,10 +172,10 @@ final class Applier {
     }
 
     /** A hook, or a Job that deletes itself, must not run again when it is gone. */
-    private static boolean runsOnce(Target target) {
-        return Hook.find(target.manifest()).filter(Hook::isTask).isPresent()
-                || (target.object().hasKind("Job.batch")
-                        && target.manifest().tree().at("/spec/ttlSecondsAfterFinished").isNumber());
+    private static boolean runsOnce(Manifest manifest) {
+        boolean job = manifest.written().hasKind("Job.batch");
+        return ((job || manifest.written().hasKind("Pod")) && Hook.of(manifest).runsAt(".+"))
+                || (job && manifest.tree().at("/spec/ttlSecondsAfterFinished").isNumber());
     }
 
     private static String content(JsonNode live) {

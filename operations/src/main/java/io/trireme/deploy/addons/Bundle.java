@@ -59,7 +59,8 @@ record Bundle(
         }
         var first = new HashMap<ObjectRef, Manifest>();
         for (Manifest manifest : applied(manifests)) {
-            Manifest other = first.putIfAbsent(manifest.ref(true, namespace), manifest);
+            Manifest other =
+                    first.putIfAbsent(manifest.written().scoped(true, namespace), manifest);
             if (other != null) {
                 throw new ConfigException(
                         "%s: %s is also defined at %s"
@@ -71,12 +72,8 @@ record Bundle(
         alternativeIf = List.copyOf(alternativeIf);
     }
 
-    Bundle(
-            String namespace,
-            List<Manifest> manifests,
-            List<Manifest> alternative,
-            List<GroupVersionKind> alternativeIf) {
-        this(namespace, manifests, alternative, alternativeIf, Optional.empty());
+    Bundle(String namespace, List<Manifest> manifests) {
+        this(namespace, manifests, List.of(), List.of(), Optional.empty());
     }
 
     List<Manifest> hooks() {
@@ -115,9 +112,7 @@ record Bundle(
     }
 
     private static List<Manifest> applied(List<Manifest> manifests) {
-        return manifests.stream()
-                .filter(one -> Hook.find(one).map(Hook::installs).orElse(true))
-                .toList();
+        return manifests.stream().filter(one -> Hook.of(one).installs()).toList();
     }
 
     /** Compressed JSON in Base64, as it is sent and stored. */

@@ -12,20 +12,20 @@ import java.util.stream.Stream;
 
 /** The search for why an object is not healthy, in its pods and Events. */
 record Causes(ObjectReader reader) {
+    private static final GroupResource PODS = new GroupResource("", "pods");
+
     /** Adds the cause to the message, if one is found. */
     Health explain(ObjectRef object, JsonNode live, Health health) {
         if (health.equals(Health.HEALTHY)) {
             return health;
         }
-        return find(object, live)
-                .or(
-                        () ->
-                                object.hasKind("Job.batch")
-                                                && health.phase() != AddonStatus.Phase.FAILED
-                                        ? findWarning(object, live)
-                                        : Optional.empty())
-                .map(cause -> new Health(health.phase(), health.message() + ": " + cause))
-                .orElse(health);
+        Optional<String> cause = find(object, live);
+        if (cause.isEmpty()
+                && object.hasKind("Job.batch")
+                && health.phase() != AddonStatus.Phase.FAILED) {
+            cause = findWarning(object, live);
+        }
+        return new Health(health.phase(), health.message() + cause.map(": "::concat).orElse(""));
     }
 
     private Optional<String> find(ObjectRef object, JsonNode live) {
@@ -40,21 +40,19 @@ record Causes(ObjectReader reader) {
             return Optional.empty();
         }
         var first = selector.iterator().next();
-        return Health.findCondition(live, "ReplicaFailure", "True")
-                .or(
-                        () ->
-                                reader.labelled(
-                                                new GroupResource("", "pods"),
-                                                object.namespace(),
-                                                first.getKey(),
-                                                Set.of(first.getValue().asString("")))
-                                        .filter(
-                                                pod ->
-                                                        pod.at("/metadata/labels")
-                                                                .properties()
-                                                                .containsAll(selector))
-                                        .flatMap(Causes::ofPod)
-                                        .findFirst());
+        Stream<String> ofPods =
+                reader.labelled(
+                                PODS,
+                                object.namespace(),
+                                first.getKey(),
+                                Set.of(first.getValue().asString("")))
+                        .filter(
+                                pod ->
+                                        pod.at("/metadata/labels")
+                                                .properties()
+                                                .containsAll(selector))
+                        .flatMap(Causes::ofPod);
+        return Health.findCondition(live, "ReplicaFailure", "True").or(ofPods::findFirst);
     }
 
     private static Stream<String> ofPod(JsonNode pod) {

@@ -50,12 +50,25 @@ public record Change(
      * @param needed false if the add-on is stored like this already
      */
     public record Plan(
-            String version, boolean needed, List<Step> steps, int unchanged, List<String> notes) {}
+            String version, boolean needed, List<Step> steps, int unchanged, List<String> notes) {
+        public boolean invalid() {
+            return steps.stream().anyMatch(one -> one.action().equals(Step.INVALID));
+        }
+    }
 
     /** One line of a plan, such as {@code delete} and {@code secret web/key}. */
     public record Step(String action, String object, String remark) {
         /** The action for an object that the API server would reject. */
         public static final String INVALID = "invalid";
+
+        static Step of(String action, ObjectRef object, String remark) {
+            return new Step(action, object.toString(), remark);
+        }
+
+        static Step invalid(Manifest manifest, ObjectRef object, String reason) {
+            String message = AddonStatus.Finding.of("", Health.failed(reason)).message();
+            return of(INVALID, object, manifest.place() + ": " + message);
+        }
     }
 
     /**

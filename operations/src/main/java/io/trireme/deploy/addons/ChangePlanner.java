@@ -4,10 +4,13 @@ import io.trireme.api.GroupVersionKind;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.client.ApiClientException;
 import io.trireme.deploy.addons.AddonStore.Entry;
+import io.trireme.deploy.addons.AddonStore.Spec;
 import io.trireme.deploy.addons.AddonStore.State;
-import io.trireme.deploy.addons.Applier.Target;
 import io.trireme.deploy.addons.Change.Step;
-import io.trireme.deploy.addons.DynamicClient.Resource;
+import io.trireme.deploy.addons.DynamicClient.Address;
+import io.trireme.deploy.addons.Ownership.Fate;
+import io.trireme.deploy.addons.RenderedChart.Kind;
+import io.trireme.store.Consistency;
 
 import tools.jackson.databind.JsonNode;
 
@@ -16,25 +19,24 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** The steps of one plan, from the manifests, the inventory and the live objects. It only reads. */
 final class ChangePlanner {
-    private final Change change;
     private final State own;
-    private final Validator validator;
+    private final Optional<Validator> validator;
     private final Ownership ownership;
     private final DynamicClient client;
     private final Map<String, State> others;
+    private final Map<ObjectRef, String> holders;
     private final Map<ObjectRef, Entry> remaining = new LinkedHashMap<>();
     private final List<Step> steps = new ArrayList<>();
-    private final Set<String> holders = new TreeSet<>();
+    private final Set<String> notes = new LinkedHashSet<>();
     private final Set<String> namespaces = new HashSet<>();
     private final boolean release;
     private int unchanged;
@@ -42,47 +44,35 @@ final class ChangePlanner {
     /** Whether the kinds that this change defines or redefines are namespaced. */
     private final Map<String, Boolean> defined = new HashMap<>();
 
-    /**
-     * @param helmApplies whether Helm has the fields of the add-on's objects
-     */
     ChangePlanner(
-            Change change,
+            Ownership ownership,
             DynamicClient client,
-            State own,
-            Map<String, State> others,
-            boolean helmApplies) {
-        this.change = change;
-        this.own = own;
-        this.ownership =
-                new Ownership(
-                        change.name(), change.options().getOrDefault(Change.HELM_NAMESPACE, ""));
-        this.release = !ownership.releaseNamespace().isEmpty();
-        this.validator =
-                new Validator(
-                        ownership,
-                        client,
-                        helmApplies ? HelmRelease.FIELD_MANAGER : ownership.fieldManager());
+            AddonStore store,
+            Optional<Validator> validator)
+            throws InterruptedException {
+        this.ownership = ownership;
         this.client = client;
-        this.others = others;
+        this.validator = validator;
+        this.release = !ownership.releaseNamespace().isEmpty();
+        this.own = store.state(ownership.addon(), Consistency.LINEARIZABLE).value();
+        this.others = store.otherStates(ownership.addon()).value();
+        this.holders = Ownership.holders(others);
         own.inventory().forEach(entry -> remaining.put(entry.object(), entry));
+        if (release) {
+            addRelease();
+        }
     }
 
-    List<Step> steps() {
-        return steps;
-    }
-
-    int unchanged() {
-        return unchanged;
-    }
-
-    List<String> notes() {
-        return Stream.concat(
-                        validator.findNote().stream(),
-                        holders.stream()
-                                .map(
-                                        "If this is a new version of the add-on %1$s, pass --name %1$s instead."
-                                                ::formatted))
-                .toList();
+    /** The inventory lacks the objects of a release that is being taken over. */
+    private void addRelease() throws InterruptedException {
+        String namespace = ownership.releaseNamespace();
+        var latest =
+                HelmRelease.findLatest(client, namespace, ownership.addon(), HelmRelease.CURRENT);
+        for (Manifest manifest : latest.map(HelmRelease::objects).orElse(List.of())) {
+            client.locateInAnyVersion(manifest.apiVersion(), manifest.written(), namespace)
+                    .map(one -> new Entry(one.object(), one.apiVersion(), manifest.digest()))
+                    .ifPresent(entry -> remaining.putIfAbsent(entry.object(), entry));
+        }
     }
 
     /** Whether the add-on has objects, and the change would keep none of them. */
@@ -90,78 +80,90 @@ final class ChangePlanner {
         return !remaining.isEmpty() && remaining.size() == own.inventory().size();
     }
 
-    void plan(Draft draft, Predicate<GroupVersionKind> served, ObjectReader reader)
-            throws InterruptedException {
-        if (draft.spec().isRelease()) {
-            addRelease(draft.spec().releaseNamespace());
+    void planApply(Bundle bundle, Predicate<GroupVersionKind> served) throws InterruptedException {
+        var order = Comparator.comparing((Manifest one) -> Stage.of(one.written()));
+        for (Manifest manifest : bundle.select(served).stream().sorted(order).toList()) {
+            try {
+                planApply(manifest, bundle.namespace());
+            } catch (ApiClientException e) {
+                manifest.refs(bundle.namespace()).forEach(remaining::remove);
+                add("apply", manifest.written(), e.getMessage());
+            }
         }
-        if (!change.removes()) {
-            Bundle bundle = draft.bundle().orElseThrow();
-            planApply(bundle.select(served), bundle.namespace());
+        for (Manifest manifest : bundle.manifests()) {
+            Hook hook = Hook.of(manifest);
+            if (!hook.installs()) {
+                String why =
+                        ": Helm's " + String.join(", ", hook.events()) + " hooks are not applied";
+                add("skip", manifest.written(), manifest.place() + why);
+            }
         }
-        if (change.action() == Change.Action.FORGET) {
-            remaining.keySet().forEach(object -> add("keep", object, ""));
-        } else {
-            planPrune(new Pruner(change.name(), draft.spec(), client, reader));
-        }
-        steps.addAll(draft.steps());
+        validator.flatMap(Validator::findNote).ifPresent(notes::add);
+        bundle.findMissingKinds(served).ifPresent(notes::add);
     }
 
-    /** The inventory lacks the objects of a release that is being taken over. */
-    private void addRelease(String namespace) throws InterruptedException {
-        var latest = HelmRelease.findLatest(client, namespace, change.name(), HelmRelease.CURRENT);
-        for (Manifest manifest : latest.map(HelmRelease::objects).orElse(List.of())) {
-            client.findInAnyVersion(manifest.apiVersion(), manifest.written())
-                    .map(resource -> manifest.ref(resource.namespaced(), namespace))
-                    .ifPresent(
-                            object ->
-                                    remaining.putIfAbsent(
-                                            object,
-                                            new Entry(
-                                                    object,
-                                                    manifest.apiVersion(),
-                                                    manifest.digest())));
-        }
-    }
-
-    /** Returns the step to show instead, if the object cannot simply be applied. */
-    private Optional<Step> validate(Manifest manifest, String namespace, boolean replaces)
-            throws InterruptedException {
-        if (!change.flag(Change.VALIDATE)) {
-            return Optional.empty();
-        }
+    private void planApply(Manifest manifest, String namespace) throws InterruptedException {
         ObjectRef written = manifest.written();
-        Optional<Resource> resource = client.findResource(manifest.apiVersion(), written.kind());
-        if (resource.isEmpty() && Stage.of(written) != Stage.CUSTOM_RESOURCES) {
-            return Optional.of(
-                    invalid(
-                            manifest,
-                            written,
-                            "the cluster has no kind %s in %s"
-                                    .formatted(written.kind(), manifest.apiVersion())));
+        if (RenderedChart.isForeign(manifest, ownership, client)) {
+            add("skip", written, "it exists, and is not from this add-on");
+            return;
         }
-        if (resource.isEmpty() || defined.containsKey(written.groupKind())) {
-            validator.skip();
-            return Optional.empty();
+        if (Stage.of(written) == Stage.DEFINITIONS
+                && own.inventory().stream()
+                        .noneMatch(one -> one.digest().equals(manifest.digest()))) {
+            Kind.of(manifest)
+                    .forEach(
+                            one ->
+                                    defined.put(
+                                            one.name() + "." + one.version().group(),
+                                            one.namespaced()));
         }
-        var target = new Target(manifest, resource.get(), namespace);
-        Optional<ApiClientException> fault = validator.findFault(target, replaces);
-        if (!replaces && !release && fault.filter(target::needsReplacing).isPresent()) {
-            return validate(manifest, namespace, true)
-                    .or(
-                            () ->
-                                    Optional.of(
-                                            new Step(
-                                                    "replace",
-                                                    target.object().toString(),
-                                                    "it runs again")));
+        var address = client.locateInAnyVersion(manifest.apiVersion(), written, namespace);
+        if (address.isEmpty() && !defined.containsKey(written.groupKind())) {
+            String remark = manifest.place() + ": the cluster has no such kind yet";
+            addIfValid(manifest, namespace, Step.of("create", written, remark));
+            return;
         }
-        return fault.map(e -> invalid(manifest, target.object(), e.getMessage()));
+        ObjectRef object =
+                address.map(Address::object)
+                        .orElseGet(
+                                () -> written.scoped(defined.get(written.groupKind()), namespace));
+        Optional<Entry> entry = Optional.ofNullable(remaining.remove(object));
+        planNamespace(object, namespace);
+        if (holders.containsKey(object)) {
+            planConflict(manifest, object, holders.get(object));
+        } else if (entry.map(Entry::digest).equals(Optional.of(manifest.digest()))) {
+            unchanged++;
+        } else {
+            Optional<JsonNode> live = client.find(manifest, namespace);
+            Optional<String> owner = live.flatMap(HelmRelease::findOwner);
+            if (release && owner.isPresent() && !ownership.owns(live.get())) {
+                steps.add(
+                        Step.invalid(
+                                manifest, object, "it belongs to the Helm release " + owner.get()));
+            } else if (live.isPresent() && entry.isEmpty()) {
+                String remark = "it exists, and will belong to this add-on";
+                addIfValid(manifest, namespace, Step.of("adopt", object, remark));
+            } else {
+                addIfValid(
+                        manifest,
+                        namespace,
+                        Step.of(live.isPresent() ? "update" : "create", object, ""));
+            }
+        }
     }
 
-    private static Step invalid(Manifest manifest, ObjectRef object, String reason) {
-        String message = AddonStatus.Finding.of("", Health.failed(reason)).message();
-        return new Step(Step.INVALID, object.toString(), manifest.place() + ": " + message);
+    private void planConflict(Manifest manifest, ObjectRef object, String holder) {
+        String remark = manifest.place() + ": it belongs to the add-on " + holder;
+        if (object.hasKind("Namespace")) {
+            add("share", object, remark);
+            return;
+        }
+        // The servers would wait for the object, but Helm would take it.
+        add(release ? Step.INVALID : "conflict", object, remark);
+        notes.add(
+                "If this is a new version of the add-on %1$s, pass --name %1$s instead."
+                        .formatted(holder));
     }
 
     private void planNamespace(ObjectRef object, String ofAddon) throws InterruptedException {
@@ -173,106 +175,47 @@ final class ChangePlanner {
             if (name.equals(ofAddon)) {
                 add("create", namespace, "it stays when the add-on is removed");
             } else {
-                add(
-                        change.flag(Change.VALIDATE) ? Step.INVALID : "await",
-                        namespace,
-                        "it does not exist; create it, or pass --namespace " + name);
+                String remark = "it does not exist; create it, or pass --namespace " + name;
+                add(validator.isPresent() ? Step.INVALID : "await", namespace, remark);
             }
         }
     }
 
-    private void planApply(List<Manifest> manifests, String namespace) throws InterruptedException {
-        var order = Comparator.comparing((Manifest one) -> Stage.of(one.written()));
-        for (Manifest manifest : manifests.stream().sorted(order).toList()) {
-            if (Stage.of(manifest.written()) == Stage.DEFINITIONS
-                    && own.inventory().stream()
-                            .noneMatch(entry -> entry.digest().equals(manifest.digest()))) {
-                JsonNode spec = manifest.tree().path("spec");
-                defined.put(
-                        spec.at("/names/kind").asString("") + "." + spec.path("group").asString(""),
-                        spec.path("scope").asString("").equals("Namespaced"));
-            }
-            try {
-                planApply(manifest, namespace);
-            } catch (ApiClientException e) {
-                remaining.remove(manifest.ref(true, namespace));
-                remaining.remove(manifest.ref(false, namespace));
-                add("apply", manifest.written(), e.getMessage());
-            }
-        }
-    }
-
-    private void planApply(Manifest manifest, String namespace) throws InterruptedException {
-        ObjectRef written = manifest.written();
-        Optional<Resource> resource = client.findInAnyVersion(manifest.apiVersion(), written);
-        Optional<Boolean> namespaced =
-                resource.map(Resource::namespaced)
-                        .or(() -> Optional.ofNullable(defined.get(written.groupKind())));
-        if (namespaced.isEmpty()) {
-            steps.add(
-                    validate(manifest, namespace, false)
-                            .orElse(
-                                    new Step(
-                                            "create",
-                                            written.toString(),
-                                            manifest.place()
-                                                    + ": the cluster has no such kind yet")));
+    /** Plans the fate of the objects that {@link #planApply} has not met. */
+    void planPrune(Spec spec, ObjectReader reader) throws InterruptedException {
+        if (spec.action() == Change.Action.FORGET) {
+            remaining.keySet().forEach(object -> add("keep", object, ""));
             return;
         }
-        ObjectRef object = manifest.ref(namespaced.get(), namespace);
-        Optional<Entry> entry = Optional.ofNullable(remaining.remove(object));
-        Optional<String> holder = Ownership.findHolder(object, others);
-        planNamespace(object, namespace);
-        if (holder.isPresent()) {
-            holder.filter(_ -> !object.hasKind("Namespace")).ifPresent(holders::add);
-            // The servers would wait for the object, but Helm would take it.
-            String conflict = release ? Step.INVALID : "conflict";
-            String action = object.hasKind("Namespace") ? "share" : conflict;
-            add(action, object, manifest.place() + ": it belongs to the add-on " + holder.get());
-        } else if (entry.map(Entry::digest).equals(Optional.of(manifest.digest()))) {
-            unchanged++;
-        } else {
-            Optional<JsonNode> live =
-                    resource.isEmpty() ? Optional.empty() : client.find(resource.get(), object);
-            boolean exists = live.isPresent();
-            Optional<String> owner = live.flatMap(HelmRelease::findOwner);
-            if (release && owner.isPresent() && !ownership.owns(live.get())) {
-                steps.add(
-                        invalid(manifest, object, "it belongs to the Helm release " + owner.get()));
-                return;
-            }
-            Step step =
-                    exists && entry.isEmpty()
-                            ? new Step(
-                                    "adopt",
-                                    object.toString(),
-                                    "it exists, and will belong to this add-on")
-                            : new Step(exists ? "update" : "create", object.toString(), "");
-            steps.add(validate(manifest, namespace, false).orElse(step));
-        }
-    }
-
-    private void planPrune(Pruner pruner) throws InterruptedException {
-        var order = Comparator.comparing((Entry one) -> Stage.of(one.object())).reversed();
-        for (Entry entry : remaining.values().stream().sorted(order).toList()) {
+        var pruner = new Pruner(ownership.addon(), spec, client, reader);
+        for (Entry entry : remaining.values().stream().sorted(Pruner.ORDER).toList()) {
             try {
-                pruner.inspect(entry, others)
-                        .map(Pruner.Leftover::decision)
-                        .ifPresent(
-                                decision ->
-                                        add(
-                                                decision.fate() == Ownership.Fate.DELETE
-                                                        ? "delete"
-                                                        : "keep",
-                                                entry.object(),
-                                                decision.reason()));
+                var decision = pruner.inspect(entry, others).map(Pruner.Leftover::decision);
+                if (decision.isPresent()) {
+                    String action = decision.get().fate() == Fate.DELETE ? "delete" : "keep";
+                    add(action, entry.object(), decision.get().reason());
+                }
             } catch (ApiClientException e) {
                 add("prune", entry.object(), e.getMessage());
             }
         }
     }
 
+    Change.Plan finish(String version, boolean needed, List<String> moreNotes) {
+        notes.addAll(moreNotes);
+        return new Change.Plan(version, needed, steps, unchanged, List.copyOf(notes));
+    }
+
+    private void addIfValid(Manifest manifest, String namespace, Step step)
+            throws InterruptedException {
+        boolean redefined = defined.containsKey(manifest.written().groupKind());
+        steps.add(
+                validator.isEmpty()
+                        ? step
+                        : validator.get().check(manifest, namespace, redefined).orElse(step));
+    }
+
     private void add(String action, ObjectRef object, String remark) {
-        steps.add(new Step(action, object.toString(), remark));
+        steps.add(Step.of(action, object, remark));
     }
 }

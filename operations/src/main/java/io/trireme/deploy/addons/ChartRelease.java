@@ -1,11 +1,13 @@
 package io.trireme.deploy.addons;
 
 import io.trireme.client.ApiClient;
+import io.trireme.client.ApiTransport;
 import io.trireme.deploy.addons.Change.Step;
 import io.trireme.deploy.admin.RejectedException;
 import io.trireme.deploy.config.ConfigException;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** A command's view of a chart's add-on and its Helm release, as they were before the change. */
 public final class ChartRelease {
+    private final ApiTransport cluster;
     private final DynamicClient client;
     private final String name;
     private final String namespace;
@@ -29,37 +32,53 @@ public final class ChartRelease {
     /** The chart's directory {@code crds}, which the servers apply. */
     private final List<Manifest> definitions = new ArrayList<>();
 
-    /** The steps that the servers' plan lacks. */
     private final List<Step> steps = new ArrayList<>();
 
     /** The kept objects that Helm has deleted in order to create them as hooks. */
     private final Set<ObjectRef> replaced = ConcurrentHashMap.newKeySet();
 
-    public ChartRelease(ApiClient api, String name, String namespace, AddonRoutes.Context context)
+    public ChartRelease(
+            ApiTransport cluster, String name, String namespace, AddonRoutes.Context context)
             throws InterruptedException {
-        this.client = new DynamicClient(api);
+        Addons.requireValidNamespace(namespace);
+        if (context.manifests().isEmpty()) {
+            throw new RejectedException(
+                    "charts need servers as new as this command; run `trireme upgrade apply` first. Nothing was changed");
+        }
+        if (!context.namespace().orElse(namespace).equals(namespace)) {
+            throw new RejectedException(
+                    "the add-on %s is in the namespace %s; pass another --name for a second copy. Nothing was changed"
+                            .formatted(name, context.namespace().get()));
+        }
+        this.cluster = cluster;
+        this.client = new DynamicClient(new ApiClient(cluster));
         this.name = name;
         this.namespace = namespace;
-        latest = HelmRelease.findLatest(client, namespace, name, HelmRelease.CURRENT);
+        latest = findLatest(HelmRelease.CURRENT);
         stored = context.manifests().filter(one -> !one.isEmpty()).map(Bundle::unpack);
         if (stored.isPresent()) {
             installed = context.installed();
             hasValues = context.hasValues();
-            stored.get().manifests().stream()
-                    .filter(one -> stored.get().chart().isPresent() && RenderedChart.isInCrds(one))
-                    .forEach(definitions::add);
         } else {
-            installed =
-                    exists()
-                            && HelmRelease.findLatest(
-                                            client, namespace, name, "+in+(deployed,superseded)")
-                                    .isPresent();
-            hasValues =
-                    exists()
-                            && (!latest.get().config().isEmpty()
-                                    || HelmRelease.HANDED_OVER.equals(
-                                            latest.get().info().description()));
+            installed = exists() && findLatest("+in+(deployed,superseded)").isPresent();
+            hasValues = exists() && latest.get().mayHaveValues();
         }
+    }
+
+    private Optional<HelmRelease> findLatest(String status) throws InterruptedException {
+        return HelmRelease.findLatest(client, namespace, name, status);
+    }
+
+    public ApiTransport cluster() {
+        return cluster;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public String namespace() {
+        return namespace;
     }
 
     public boolean needsHandover() {
@@ -87,88 +106,92 @@ public final class ChartRelease {
 
     /** Reads the {@link Change#HELM_RESULT}, once Helm has succeeded. */
     public String readResult() throws InterruptedException {
-        return HelmRelease.findLatest(client, namespace, name, HelmRelease.CURRENT)
-                .map(HelmRelease::digest)
-                .orElse("");
+        return findLatest(HelmRelease.CURRENT).map(HelmRelease::digest).orElse("");
     }
 
-    public List<Step> steps() {
-        return steps;
-    }
-
-    /** The manifests that the servers store. */
-    public String packDefinitions() {
-        return new Bundle(namespace, definitions, List.of(), List.of()).pack();
+    /** The add-on as the servers store it. */
+    public Change definitions(String source, boolean deleteData) {
+        return Change.add(name, source, new Bundle(namespace, definitions).pack(), deleteData);
     }
 
     /**
      * Checks an installation or upgrade, and returns the manifests for the servers' plan.
      *
-     * @throws RejectedException if a generated value would be lost
+     * @param rendered two renderings of the chart
+     * @param regenerate the objects whose generated values may be replaced
+     * @throws RejectedException if another generated value would be lost
      */
-    public String planUpdate(RenderedChart chart, GeneratedValues generated, boolean runHooks)
+    public String planUpdate(
+            List<RenderedChart> rendered, List<String> regenerate, boolean runHooks)
             throws InterruptedException {
         if (latest.filter(one -> one.is("pending-.*")).isPresent()) {
+            String secret = HelmRelease.secretName(name, latest.get().version());
             throw new RejectedException(
                     "another change of %s is in progress. If its Helm has died, run `kubectl delete secret -n %s %s`, and repeat this command. Nothing was changed"
-                            .formatted(
-                                    name,
-                                    namespace,
-                                    HelmRelease.secretName(name, latest.get().version())));
+                            .formatted(name, namespace, secret));
         }
         // Without this check, a wrong value could delete everything.
-        if (chart.manifests().isEmpty()) {
+        if (rendered.getFirst().manifests().isEmpty()) {
             throw new ConfigException("the chart yields no objects with these values");
         }
-        definitions.clear();
+        var applied = new ArrayList<Manifest>();
         var objects = new ArrayList<Manifest>();
         String due = installed ? "(pre|post)-upgrade" : "(pre|post)-install";
-        for (Manifest manifest : chart.manifests()) {
-            List<String> events = Hook.find(manifest).map(Hook::events).orElse(List.of());
+        for (Manifest manifest : rendered.getFirst().manifests()) {
+            Hook hook = Hook.of(manifest);
             if (RenderedChart.isInCrds(manifest)) {
-                // Charts often bring copies of shared CRDs, which may be older than the cluster's.
-                if (client.find(manifest, namespace)
-                        .filter(live -> !new Ownership(name, namespace).owns(live))
-                        .isPresent()) {
-                    addStep("skip", manifest, "it exists, and is not from this add-on");
-                } else {
-                    definitions.add(manifest);
-                }
-            } else if (events.isEmpty()
-                    || (runHooks && events.stream().anyMatch(one -> one.matches(due)))) {
-                if (generated.isIn(manifest)) {
-                    client.find(manifest, namespace)
-                            .flatMap(live -> generated.plan(manifest, live))
-                            .ifPresent(steps::add);
-                }
+                definitions.add(manifest);
+            } else if (hook.events().isEmpty() || (runHooks && hook.runsAt(due))) {
+                applied.add(manifest);
                 // The plan must know a Namespace, because other objects need it.
-                if (events.isEmpty() || manifest.written().hasKind("Namespace")) {
+                if (hook.events().isEmpty() || manifest.written().hasKind("Namespace")) {
                     objects.add(manifest);
                 } else {
-                    addStep("run", manifest, String.join(", ", events) + " hook");
+                    addStep("run", manifest, String.join(", ", hook.events()) + " hook");
                 }
             }
         }
-        generated.requireNoneLost();
+        var generated = new GeneratedValues(rendered.getLast().manifests(), regenerate);
+        steps.addAll(generated.plan(applied, client, namespace));
         objects.addAll(definitions);
-        return new Bundle(namespace, objects, List.of(), List.of()).pack();
+        return new Bundle(namespace, objects).pack();
     }
 
-    /**
-     * @param hooks the release's, unless it {@link #needsHandover}
-     */
-    public void planRemoval(RenderedChart hooks, boolean runHooks) {
-        for (Hook hook :
-                Hook.of(Hook.DELETE, stored.map(Bundle::hooks).orElse(hooks.manifests()))) {
-            addStep(
-                    runHooks ? "run" : "skip",
-                    hook.manifest(),
-                    runHooks ? "delete hook" : "a delete hook may erase data; --hooks runs it");
+    /** As {@link #join}, for a removal. */
+    public Change.Plan joinRemoval(Change.Plan plan, boolean runHooks) throws InterruptedException {
+        stored.filter(one -> one.chart().isPresent()).stream()
+                .flatMap(one -> one.manifests().stream().filter(RenderedChart::isInCrds))
+                .forEach(definitions::add);
+        List<String> planned = plan.steps().stream().map(Step::object).toList();
+        var inHelm = latest.filter(_ -> exists()).map(HelmRelease::hookObjects);
+        for (Manifest manifest : stored.map(Bundle::hooks).or(() -> inHelm).orElse(List.of())) {
+            boolean due = Hook.of(manifest).runsAt("(pre|post)-delete");
+            if (due && runHooks) {
+                addStep("run", manifest, "delete hook");
+                continue;
+            }
+            if (due) {
+                addStep("skip", manifest, "a delete hook may erase data; --hooks runs it");
+            }
+            client.find(manifest, namespace)
+                    .map(ObjectRef::of)
+                    .map(object -> Step.of("keep", object, "Helm leaves its hooks"))
+                    .filter(step -> !planned.contains(step.object()))
+                    .ifPresent(steps::add);
         }
+        return join(plan);
     }
 
     private void addStep(String action, Manifest manifest, String remark) {
-        steps.add(new Step(action, manifest.written().toString(), remark));
+        steps.add(Step.of(action, manifest.written(), remark));
+    }
+
+    /** Completes the servers' plan with Helm's steps. Helm may delete only what it shows. */
+    public Change.Plan join(Change.Plan plan) {
+        steps.addAll(plan.steps());
+        definitions.removeIf(one -> has("skip", one.written()));
+        return new Change.Plan(
+                plan.version(), true, List.copyOf(steps), plan.unchanged(), plan.notes());
     }
 
     /** Creates the namespace, and writes the objects that the servers apply as Helm's revision. */
@@ -185,33 +208,26 @@ public final class ChartRelease {
     }
 
     /** Whether Helm may delete the object at a path. Thread-safe. */
-    public boolean allowsDeletion(String path, Change.Plan plan) throws InterruptedException {
-        Optional<JsonNode> found = client.get(path);
-        if (found.isEmpty()
-                || found.get().path("type").asString("").equals(HelmRelease.SECRET_TYPE)) {
+    public boolean allowsDeletion(String path) throws InterruptedException {
+        JsonNode live = client.get(path).orElse(MissingNode.getInstance());
+        if (live.isMissingNode()
+                || live.path("type").asString("").equals(HelmRelease.SECRET_TYPE)) {
             return true;
         }
-        JsonNode live = found.get();
-        var object =
-                ObjectRef.of(
-                        live.path("apiVersion").asString(),
-                        live.path("kind").asString(),
-                        live.at("/metadata/namespace").asString(""),
-                        live.at("/metadata/name").asString());
-        boolean runs = has(steps, "run", object) || has(steps, "run", object.inNamespace(""));
+        var object = ObjectRef.of(live);
+        // A step does not name the API group, so it may be about another object.
+        boolean kept = has("keep", object);
+        boolean runs = has("run", object) || has("run", object.inNamespace(""));
         if (runs || live.at("/metadata/annotations").has(Hook.ANNOTATION)) {
             // Helm replaces an object that has become a hook, and then prunes it as a leftover.
-            return !Ownership.holdsData(object)
-                    && (!has(plan.steps(), "keep", object) || (runs && replaced.add(object)));
+            return !Ownership.holdsData(object) && (!kept || (runs && replaced.add(object)));
         }
-        return has(plan.steps(), "delete", object);
+        return !kept && has("delete", object);
     }
 
-    private static boolean has(List<Step> steps, String action, ObjectRef object) {
+    private boolean has(String action, ObjectRef object) {
+        String id = object.toString();
         return steps.stream()
-                .anyMatch(
-                        step ->
-                                step.action().equals(action)
-                                        && step.object().equals(object.toString()));
+                .anyMatch(one -> one.action().equals(action) && one.object().equals(id));
     }
 }

@@ -2,16 +2,14 @@ package io.trireme.deploy.addons;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.trireme.api.GroupResource;
 import io.trireme.api.codec.Json;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
-import io.trireme.client.ApiResponse;
-import io.trireme.client.json.StatusReader;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.net.URLEncoder;
@@ -26,23 +24,23 @@ import java.util.TreeMap;
  */
 final class DynamicClient {
     private static final String NAMESPACES = "/api/v1/namespaces";
+    private static final String APPLY = "?force=true&fieldValidation=Strict&fieldManager=";
+    private static final String JSON = "application/json";
+    private static final String YAML = "application/apply-patch+yaml";
 
     private final ApiClient client;
-    private final Map<String, Optional<JsonNode>> discovery = new HashMap<>();
+    private final Map<String, JsonNode> discovery = new HashMap<>();
 
-    /** A kind in one version of its API. */
-    record Resource(String apiVersion, String plural, boolean namespaced) {
-        GroupResource of(ObjectRef object) {
-            return new GroupResource(object.group(), plural);
+    /** An object whose kind is served, in one version of its API. */
+    record Address(String apiVersion, String plural, ObjectRef object) {
+        Address at(ObjectRef other) {
+            return new Address(apiVersion, plural, other);
         }
 
-        private String path(ObjectRef object) {
-            return root(apiVersion)
-                    + (namespaced ? "/namespaces/" + encode(object.namespace()) : "")
-                    + "/"
-                    + plural
-                    + "/"
-                    + encode(object.name());
+        private String path() {
+            String scope =
+                    object.namespace().isEmpty() ? "" : "/namespaces/" + encode(object.namespace());
+            return root(apiVersion) + scope + "/" + plural + "/" + encode(object.name());
         }
     }
 
@@ -55,54 +53,53 @@ final class DynamicClient {
         discovery.clear();
     }
 
-    Optional<Resource> findResource(String apiVersion, String kind) throws InterruptedException {
-        return discover(root(apiVersion)).stream()
-                .flatMap(list -> list.path("resources").valueStream())
-                .filter(one -> one.path("kind").asString("").equals(kind))
-                .filter(one -> !one.path("name").asString("/").contains("/"))
-                .map(
-                        one ->
-                                new Resource(
-                                        apiVersion,
-                                        one.path("name").asString(),
-                                        one.path("namespaced").asBoolean(false)))
-                .findFirst();
-    }
-
-    /** Tries the given version first, and then the others of the object's group. */
-    Optional<Resource> findInAnyVersion(String apiVersion, ObjectRef object)
+    /**
+     * @param namespace for an object that needs one and names none
+     */
+    Optional<Address> locate(String apiVersion, ObjectRef written, String namespace)
             throws InterruptedException {
-        Optional<Resource> found = findResource(apiVersion, object.kind());
-        if (found.isPresent() || object.group().isEmpty()) {
-            return found;
-        }
-        for (JsonNode group : discover("/apis/" + object.group()).stream().toList()) {
-            for (JsonNode version : group.path("versions")) {
-                found = findResource(version.path("groupVersion").asString(), object.kind());
-                if (found.isPresent()) {
-                    return found;
-                }
+        for (JsonNode resource : discover(root(apiVersion)).path("resources")) {
+            String plural = resource.path("name").asString("/");
+            if (resource.path("kind").asString("").equals(written.kind())
+                    && !plural.contains("/")) {
+                boolean namespaced = resource.path("namespaced").asBoolean(false);
+                return Optional.of(
+                        new Address(apiVersion, plural, written.scoped(namespaced, namespace)));
             }
         }
         return Optional.empty();
     }
 
-    private Optional<JsonNode> discover(String path) throws InterruptedException {
+    /** Tries the given version first, and then the others of the object's group. */
+    Optional<Address> locateInAnyVersion(String apiVersion, ObjectRef written, String namespace)
+            throws InterruptedException {
+        Optional<Address> found = locate(apiVersion, written, namespace);
+        if (found.isPresent() || written.group().isEmpty()) {
+            return found;
+        }
+        for (JsonNode version : discover("/apis/" + written.group()).path("versions")) {
+            found = locate(version.path("groupVersion").asString(), written, namespace);
+            if (found.isPresent()) {
+                break;
+            }
+        }
+        return found;
+    }
+
+    private JsonNode discover(String path) throws InterruptedException {
         if (!discovery.containsKey(path)) {
-            discovery.put(path, get(path));
+            discovery.put(path, get(path).orElse(MissingNode.getInstance()));
         }
         return discovery.get(path);
     }
 
-    Optional<JsonNode> find(Resource resource, ObjectRef object) throws InterruptedException {
-        return get(resource.path(object));
+    Optional<JsonNode> find(Address address) throws InterruptedException {
+        return get(address.path());
     }
 
     Optional<JsonNode> find(Manifest manifest, String namespace) throws InterruptedException {
-        Optional<Resource> resource = findInAnyVersion(manifest.apiVersion(), manifest.written());
-        return resource.isEmpty()
-                ? Optional.empty()
-                : find(resource.get(), manifest.ref(resource.get().namespaced(), namespace));
+        var address = locateInAnyVersion(manifest.apiVersion(), manifest.written(), namespace);
+        return address.isEmpty() ? Optional.empty() : find(address.get());
     }
 
     boolean hasNamespace(String name) throws InterruptedException {
@@ -113,96 +110,75 @@ final class DynamicClient {
         ObjectNode body = JsonNodeFactory.instance.objectNode();
         // Helm sets this label too, and charts select by it.
         body.putObject("metadata").put("name", name).putObject("labels").put("name", name);
-        ApiResponse response = send("POST", NAMESPACES, "application/json", body);
-        if (response.status() != 409) {
-            var _ = parse(response);
-        }
+        var _ = findResponse(call("POST", NAMESPACES, JSON, body), 409);
     }
 
     void createSecret(String namespace, ObjectNode secret) throws InterruptedException {
-        var _ =
-                parse(
-                        send(
-                                "POST",
-                                NAMESPACES + "/" + namespace + "/secrets",
-                                "application/json",
-                                secret));
+        client.send(call("POST", NAMESPACES + "/" + namespace + "/secrets", JSON, secret));
     }
 
     /** Takes over conflicting fields, and rejects unknown ones. */
-    JsonNode apply(Resource resource, ObjectRef object, ObjectNode body, String manager)
-            throws InterruptedException {
-        return patch(resource, object, body, "fieldManager=" + encode(manager));
+    JsonNode apply(Address address, ObjectNode body, String manager) throws InterruptedException {
+        return Json.parseWrapped(
+                client.send(call("PATCH", address.path() + APPLY + manager, YAML, body)));
     }
 
     /** Fails as {@link #apply} would, and changes nothing. */
-    void dryRun(Resource resource, ObjectRef object, ObjectNode body, String manager)
-            throws InterruptedException {
-        var _ = patch(resource, object, body, "dryRun=All&fieldManager=" + encode(manager));
-    }
-
-    private JsonNode patch(Resource resource, ObjectRef object, ObjectNode body, String options)
-            throws InterruptedException {
-        String query = "?force=true&fieldValidation=Strict&" + options;
-        return parse(
-                send("PATCH", resource.path(object) + query, "application/apply-patch+yaml", body));
+    void dryRun(Address address, ObjectNode body, String manager) throws InterruptedException {
+        client.send(call("PATCH", address.path() + APPLY + manager + "&dryRun=All", YAML, body));
     }
 
     /** Fails with a conflict if the object has changed since it was read. */
-    void setManagedFields(Resource resource, ObjectRef object, JsonNode live, JsonNode entries)
+    void setManagedFields(Address address, JsonNode live, JsonNode entries)
             throws InterruptedException {
+        if (entries.isEmpty() || entries.equals(live.at("/metadata/managedFields"))) {
+            return;
+        }
         ObjectNode patch = JsonNodeFactory.instance.objectNode();
         patch.putObject("metadata")
                 .set("resourceVersion", live.at("/metadata/resourceVersion"))
                 .set("managedFields", entries);
-        var _ = parse(send("PATCH", resource.path(object), "application/merge-patch+json", patch));
+        client.send(call("PATCH", address.path(), "application/merge-patch+json", patch));
     }
 
-    /** Deletes an object only if it is still as it was read. Its dependents follow. */
-    void delete(Resource resource, ObjectRef object, JsonNode live) throws InterruptedException {
-        delete(resource, object, live, "Background");
-    }
-
-    /** As {@link #delete}, but the object stays until its dependents are gone. */
-    void deleteInForeground(Resource resource, ObjectRef object, JsonNode live)
+    /**
+     * Deletes an object only if it is still as it was read, and returns it if it remains.
+     *
+     * @param policy with {@code Foreground}, the object stays until its dependents are gone
+     */
+    Optional<JsonNode> delete(Address address, JsonNode live, String policy)
             throws InterruptedException {
-        delete(resource, object, live, "Foreground");
-    }
-
-    private void delete(Resource resource, ObjectRef object, JsonNode live, String policy)
-            throws InterruptedException {
-        if (live.path("metadata").has("deletionTimestamp")) {
-            return;
+        if (!live.path("metadata").has("deletionTimestamp")) {
+            ObjectNode options = JsonNodeFactory.instance.objectNode();
+            options.put("propagationPolicy", policy)
+                    .putObject("preconditions")
+                    .put("uid", live.at("/metadata/uid").asString(""))
+                    .put("resourceVersion", live.at("/metadata/resourceVersion").asString(""));
+            var _ = findResponse(call("DELETE", address.path(), JSON, options), 404);
         }
-        ObjectNode options = JsonNodeFactory.instance.objectNode();
-        options.put("propagationPolicy", policy)
-                .putObject("preconditions")
-                .put("uid", live.at("/metadata/uid").asString(""))
-                .put("resourceVersion", live.at("/metadata/resourceVersion").asString(""));
-        ApiResponse response = send("DELETE", resource.path(object), "application/json", options);
-        if (response.status() != 404) {
-            var _ = parse(response);
-        }
+        return find(address);
     }
 
     Optional<JsonNode> get(String path) throws InterruptedException {
-        ApiResponse response = client.call(ApiCall.get(path));
-        return response.status() == 404 ? Optional.empty() : Optional.of(parse(response));
+        return findResponse(ApiCall.get(path), 404);
     }
 
-    private ApiResponse send(String method, String target, String contentType, JsonNode body)
+    /** Returns nothing if the call fails with the expected code. */
+    private Optional<JsonNode> findResponse(ApiCall call, int expected)
             throws InterruptedException {
-        var headers =
-                new TreeMap<>(Map.of("accept", "application/json", "content-type", contentType));
-        return client.call(new ApiCall(method, target, headers, Json.write(body)));
+        try {
+            return Optional.of(Json.parseWrapped(client.send(call)));
+        } catch (ApiClientException e) {
+            if (e.code() != expected) {
+                throw e;
+            }
+            return Optional.empty();
+        }
     }
 
-    private static JsonNode parse(ApiResponse response) {
-        if (!response.success()) {
-            throw new ApiClientException(
-                    StatusReader.read(response.status(), response.headers(), response.body()));
-        }
-        return Json.parseWrapped(response.body());
+    private static ApiCall call(String method, String target, String contentType, JsonNode body) {
+        var headers = new TreeMap<>(Map.of("accept", JSON, "content-type", contentType));
+        return new ApiCall(method, target, headers, Json.write(body));
     }
 
     private static String root(String apiVersion) {

@@ -24,6 +24,8 @@ final class EarlierManagers {
     private static final FieldSet REPLICAS =
             FieldSet.parse(JsonMapper.shared().readTree("{\"f:spec\": {\"f:replicas\": {}}}"));
 
+    private static final FieldSet NONE = fields(JsonNodeFactory.instance.objectNode());
+
     private EarlierManagers() {}
 
     /** Whether a manager acts for a person, and not as a controller. */
@@ -37,66 +39,64 @@ final class EarlierManagers {
      * Plans the {@code managedFields} to write before an apply. Commands lose the fields that they
      * share with the add-on. When the add-on adopts an object, it also gets the other fields of its
      * installer, unless they may be data or a Namespace's protections.
-     *
-     * @return empty if nothing changes
      */
-    static Optional<ArrayNode> plan(Ownership ownership, ObjectRef object, JsonNode live) {
+    static JsonNode plan(Ownership ownership, ObjectRef object, JsonNode live) {
         JsonNode entries = live.at("/metadata/managedFields");
         Optional<FieldSet> own =
-                entries.valueStream()
-                        .filter(entry -> manager(entry).equals(ownership.fieldManager()))
-                        .findFirst()
-                        .map(EarlierManagers::fields);
-        if (own.isEmpty()
-                && (Ownership.holdsData(object)
+                findEntry(live, ownership.fieldManager()).map(EarlierManagers::fields);
+        if (own.isPresent()) {
+            return takeFromCommands(entries, own.get());
+        }
+        return Ownership.holdsData(object)
                         || object.hasKind("Secret")
-                        || object.hasKind("ConfigMap"))) {
-            return Optional.empty();
-        }
-        ArrayNode planned = JsonNodeFactory.instance.arrayNode();
-        ObjectNode adopted = null;
-        for (JsonNode stored : entries) {
-            var entry = (ObjectNode) stored.deepCopy();
-            if (entry.has("subresource") || !isCommand(manager(entry))) {
-                planned.add(entry);
-            } else if (own.isPresent()) {
-                FieldSet rest = fields(entry).difference(own.get());
-                if (!rest.isEmpty()) {
-                    planned.add(entry.set("fieldsV1", rest.toJson()));
-                }
-            } else if (!INSTALLERS.contains(manager(entry))) {
-                planned.add(entry);
-            } else if (adopted == null) {
-                adopted = entry.put("manager", ownership.fieldManager()).put("operation", "Apply");
-                planned.add(adopted);
-            } else {
-                adopted.set("fieldsV1", fields(adopted).union(fields(entry)).toJson());
-            }
-        }
-        if (adopted != null) {
-            adopted.set("fieldsV1", fields(adopted).difference(REPLICAS).toJson());
-        }
-        return Optional.of(planned).filter(_ -> !entries.isEmpty() && !planned.equals(entries));
+                        || object.hasKind("ConfigMap")
+                ? entries
+                : merge(entries, INSTALLERS, ownership.fieldManager(), REPLICAS);
     }
 
     /**
      * Plans the {@code managedFields} with which Helm alone has its own and the add-on's fields.
      */
     static ArrayNode giveToHelm(Ownership ownership, JsonNode live) {
-        ArrayNode planned = JsonNodeFactory.instance.arrayNode();
-        ObjectNode merged = planned.addObject();
         var managers = Set.of(HelmRelease.FIELD_MANAGER, ownership.fieldManager());
-        for (JsonNode entry : live.at("/metadata/managedFields")) {
+        return merge(live.at("/metadata/managedFields"), managers, HelmRelease.FIELD_MANAGER, NONE);
+    }
+
+    private static ArrayNode takeFromCommands(JsonNode entries, FieldSet own) {
+        ArrayNode planned = JsonNodeFactory.instance.arrayNode();
+        for (JsonNode entry : entries) {
+            if (entry.has("subresource") || !isCommand(manager(entry))) {
+                planned.add(entry);
+                continue;
+            }
+            FieldSet rest = fields(entry).difference(own);
+            if (!rest.isEmpty()) {
+                planned.addObject().setAll((ObjectNode) entry).set("fieldsV1", rest.toJson());
+            }
+        }
+        return planned;
+    }
+
+    /** Replaces the entries of some managers with one apply of their heir. */
+    private static ArrayNode merge(
+            JsonNode entries, Set<String> managers, String heir, FieldSet except) {
+        ArrayNode planned = JsonNodeFactory.instance.arrayNode();
+        ObjectNode merged = JsonNodeFactory.instance.objectNode();
+        for (JsonNode entry : entries) {
             if (entry.has("subresource") || !managers.contains(manager(entry))) {
                 planned.add(entry);
             } else {
-                FieldSet all =
-                        merged.isEmpty() ? fields(entry) : fields(entry).union(fields(merged));
+                FieldSet all = fields(entry).union(fields(merged)).difference(except);
                 merged.setAll((ObjectNode) entry).set("fieldsV1", all.toJson());
+                merged.put("manager", heir).put("operation", "Apply");
             }
         }
-        merged.put("manager", HelmRelease.FIELD_MANAGER).put("operation", "Apply");
-        return planned;
+        return merged.isEmpty() ? planned : planned.add(merged);
+    }
+
+    static Optional<JsonNode> findEntry(JsonNode live, String manager) {
+        JsonNode entries = live.at("/metadata/managedFields");
+        return entries.valueStream().filter(entry -> manager(entry).equals(manager)).findFirst();
     }
 
     static String manager(JsonNode entry) {

@@ -4,73 +4,80 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.trireme.deploy.addons.Change.Step;
 import io.trireme.deploy.admin.RejectedException;
+import io.trireme.deploy.config.ConfigException;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The search for passwords that a chart generates anew each time. Pure.
+ * The search for passwords that a chart generates anew each time.
  *
  * <p>A value is generated if two renderings disagree on it. Names such as {@code password} would
  * miss URLs and configuration files.
+ *
+ * @param again the second rendering
+ * @param regenerate {@code KIND/NAME} or {@code all}
  */
-public final class GeneratedValues {
+record GeneratedValues(List<Manifest> again, List<String> regenerate) {
     private static final String CERTIFICATE = "-----BEGIN CERTIFICATE-----";
     private static final String PEM = "-----BEGIN [^-]+-----[^-]+-----END [^-]+-----";
 
     /** Only its salt is random. A generated password that it hashes is found under its own key. */
     private static final String BCRYPT = "\\$2[aby]\\$\\d\\d\\$[./A-Za-z0-9]{53}";
 
-    private final RenderedChart again;
-    private final List<String> regenerate;
-    private final List<String> lost = new ArrayList<>();
+    GeneratedValues {
+        for (String id : regenerate) {
+            if (id.contains("/") && again.stream().map(GeneratedValues::id).noneMatch(id::equals)) {
+                throw new ConfigException(
+                        "--regenerate "
+                                + id
+                                + ": the chart has no such object. Nothing was changed");
+            }
+        }
+    }
 
     /**
-     * @param again the second rendering
-     * @param regenerate {@code KIND/NAME} or {@code all}
+     * Returns a step for each live object whose generated values would be replaced.
+     *
+     * @throws RejectedException unless the user has asked for all of them
      */
-    public GeneratedValues(RenderedChart again, List<String> regenerate) {
-        this.again = again;
-        this.regenerate = regenerate;
-    }
-
-    /** Returns a step if generated values of the live object would be replaced. */
-    Optional<Step> plan(Manifest manifest, JsonNode live) {
-        ObjectRef object = manifest.written();
-        String id = object.kind().toLowerCase(Locale.ROOT) + "/" + object.name();
-        String keys =
-                again.manifests().stream()
-                        .filter(
-                                one ->
-                                        one.written().equals(object)
-                                                && one.file().equals(manifest.file()))
-                        .flatMap(one -> replacedKeys(manifest.tree(), one.tree(), live).stream())
-                        .collect(Collectors.joining(", "));
-        if (!keys.isEmpty() && !regenerate.contains("all") && !regenerate.contains(id)) {
-            lost.add("  %s, from %s: %s".formatted(id, manifest.file(), keys));
+    List<Step> plan(List<Manifest> applied, DynamicClient client, String namespace)
+            throws InterruptedException {
+        var steps = new ArrayList<Step>();
+        var lost = new ArrayList<String>();
+        for (Manifest manifest : applied.stream().filter(one -> !again.contains(one)).toList()) {
+            JsonNode live = client.find(manifest, namespace).orElse(MissingNode.getInstance());
+            String keys =
+                    again.stream()
+                            .filter(one -> one.written().equals(manifest.written()))
+                            .filter(one -> one.file().equals(manifest.file()))
+                            .flatMap(it -> replacedKeys(manifest.tree(), it.tree(), live).stream())
+                            .collect(Collectors.joining(", "));
+            if (!keys.isEmpty()
+                    && (regenerate.contains("all") || regenerate.contains(id(manifest)))) {
+                steps.add(Step.of("regenerate", manifest.written(), keys));
+            } else if (!keys.isEmpty()) {
+                lost.add("  %s, from %s: %s".formatted(id(manifest), manifest.file(), keys));
+            }
         }
-        return Optional.of(new Step("regenerate", object.toString(), keys))
-                .filter(_ -> !keys.isEmpty());
-    }
-
-    boolean isIn(Manifest manifest) {
-        return !again.manifests().contains(manifest);
-    }
-
-    void requireNoneLost() {
         if (!lost.isEmpty()) {
             throw new RejectedException(
                     "the chart would replace these values with new random ones:\n%s\nPin their current values in the chart's values, or pass --regenerate KIND/NAME to replace them. Nothing was changed"
                             .formatted(String.join("\n", lost)));
         }
+        return steps;
+    }
+
+    private static String id(Manifest manifest) {
+        return manifest.written().kind().toLowerCase(Locale.ROOT) + "/" + manifest.written().name();
     }
 
     /**
@@ -84,15 +91,11 @@ public final class GeneratedValues {
         one.entrySet().removeAll(other.entrySet());
         boolean renews = one.values().stream().anyMatch(text -> text.contains(CERTIFICATE));
         String harmless = renews ? PEM + "|" + BCRYPT : BCRYPT;
+        one.replaceAll((_, text) -> text.replaceAll(harmless, ""));
+        other.replaceAll((_, text) -> text.replaceAll(harmless, ""));
         return one.keySet().stream()
                 .filter(key -> !current.getOrDefault(key, "").isEmpty())
-                .filter(
-                        key ->
-                                !one.get(key)
-                                        .replaceAll(harmless, "")
-                                        .equals(
-                                                other.getOrDefault(key, "")
-                                                        .replaceAll(harmless, "")))
+                .filter(key -> !one.get(key).equals(other.getOrDefault(key, "")))
                 .toList();
     }
 

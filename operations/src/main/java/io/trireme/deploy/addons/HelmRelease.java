@@ -21,11 +21,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * One revision of a release, as Helm stores it in a Secret.
  *
  * @param config the names of the user's values
+ * @param manifest its objects without the hooks; none once it is uninstalled
  * @param applyMethod {@code ssa} if Helm 4 uses server-side apply for the release
  */
 record HelmRelease(
@@ -33,20 +35,24 @@ record HelmRelease(
         Info info,
         Map<String, Void> config,
         String manifest,
+        List<StoredHook> hooks,
         @JsonProperty("apply_method") String applyMethod) {
     static final String SECRET_TYPE = "helm.sh/release.v1";
     static final String FIELD_MANAGER = "helm";
-    static final String HANDED_OVER = "Handed over by Trireme, without its values";
+    private static final String HANDED_OVER = "Handed over by Trireme, without its values";
 
     /** Helm never supersedes the last revision, so this spares reading the earlier ones. */
     static final String CURRENT = "!=superseded";
 
     record Info(String status, String description) {}
 
+    record StoredHook(String manifest) {}
+
     HelmRelease {
         Objects.requireNonNull(Objects.requireNonNull(info, "info").status(), "status");
         config = Objects.requireNonNullElse(config, Map.of());
-        manifest = Objects.requireNonNullElse(manifest, "");
+        manifest = manifest == null || info.status().equals("uninstalled") ? "" : manifest;
+        hooks = Objects.requireNonNullElse(hooks, List.of());
     }
 
     /**
@@ -99,16 +105,16 @@ record HelmRelease(
         var manifest = new StringBuilder();
         for (Manifest one : stored.select(_ -> false)) {
             if (stored.chart().isEmpty() || !RenderedChart.isInCrds(one)) {
-                manifest.append("---\n" + new Ownership(name).mark(one, one.written()) + "\n");
+                manifest.append(
+                        "---\n" + yaml(new Ownership(name).mark(one, one.written())) + "\n");
             }
         }
         release.put("manifest", manifest.toString()).put("apply_method", "ssa");
-        for (Hook hook : Hook.of(Hook.DELETE, stored.hooks())) {
+        for (Manifest one : stored.hooks()) {
+            Hook hook = Hook.of(one);
             ObjectNode entry = release.withArrayProperty("hooks").addObject();
-            entry.put("name", hook.manifest().written().name())
-                    .put("kind", hook.manifest().written().kind())
-                    .put("manifest", hook.manifest().json())
-                    .put("weight", hook.weight());
+            entry.put("name", one.written().name()).put("kind", one.written().kind());
+            entry.put("manifest", yaml(one.tree())).put("weight", hook.weight());
             hook.events().forEach(entry.putArray("events")::add);
             hook.deletePolicies().forEach(entry.putArray("delete_policies")::add);
         }
@@ -125,8 +131,25 @@ record HelmRelease(
         return secret;
     }
 
+    /** JSON is YAML, except that YAML forbids these characters or takes them for line breaks. */
+    private static String yaml(JsonNode object) {
+        return Pattern.compile("[\\x7f-\\x9f\\u2028\\u2029\\ufffe\\uffff]")
+                .matcher(object.toString())
+                .replaceAll(one -> "\\\\u%04x".formatted(one.group().codePointAt(0)));
+    }
+
     boolean is(String statusPattern) {
         return info.status().matches(statusPattern);
+    }
+
+    /** The health of a revision that is not deployed. */
+    Health health() {
+        String state = "Helm: " + info.description();
+        return is("pending-.*") ? Health.waiting(state) : Health.failed(state);
+    }
+
+    boolean mayHaveValues() {
+        return !config.isEmpty() || HANDED_OVER.equals(info.description());
     }
 
     String digest() {
@@ -134,6 +157,12 @@ record HelmRelease(
     }
 
     List<Manifest> objects() {
-        return is("uninstalled") ? List.of() : new RenderedChart(manifest).manifests();
+        return new RenderedChart(manifest).manifests();
+    }
+
+    List<Manifest> hookObjects() {
+        return hooks.stream()
+                .flatMap(one -> ManifestText.parseRendered("hook", one.manifest()).stream())
+                .toList();
     }
 }

@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The built-in add-on {@code ingress}: {@code ingress.yaml} with the operator's options. */
-public final class IngressAddon {
+public record IngressAddon(Optional<AddressPool> pool, ObjectReader reader) {
     public static final String NAME = "ingress";
     public static final String DEFAULT_IMAGE = "docker.io/library/traefik:v3.7.9";
 
@@ -59,14 +59,6 @@ public final class IngressAddon {
                                             GATEWAY_GROUP, "v1beta1", "ReferenceGrant")))
                     .toList();
 
-    private final Optional<AddressPool> pool;
-    private final ObjectReader reader;
-
-    IngressAddon(Optional<AddressPool> pool, ObjectReader reader) {
-        this.pool = pool;
-        this.reader = reader;
-    }
-
     /**
      * Traefik logs errors without end if it watches kinds that do not exist, so the manifests for
      * Gateways are the bundle's alternative.
@@ -85,22 +77,19 @@ public final class IngressAddon {
             throw new ConfigException("--read-timeout must be a duration such as 90s or 10m, or 0");
         }
         requireAddress(options);
+        List<Manifest> gateways = manifests(options, true);
         return new Bundle(
-                NAMESPACE, manifests(options, false), manifests(options, true), GATEWAY_KINDS);
+                NAMESPACE, manifests(options, false), gateways, GATEWAY_KINDS, Optional.empty());
     }
 
     List<String> notes(Map<String, String> options) {
+        String image = options.getOrDefault(IMAGE, DEFAULT_IMAGE);
+        String replicas = options.getOrDefault(REPLICAS, "2");
+        String address =
+                options.getOrDefault(
+                        ADDRESS, isExternal(options) ? "from your load balancer" : "from the pool");
         var notes = new ArrayList<String>();
-        notes.add(
-                "Image %s, %s replicas, address %s."
-                        .formatted(
-                                options.getOrDefault(IMAGE, DEFAULT_IMAGE),
-                                options.getOrDefault(REPLICAS, "2"),
-                                options.getOrDefault(
-                                        ADDRESS,
-                                        isExternal(options)
-                                                ? "from your load balancer"
-                                                : "from the pool")));
+        notes.add("Image %s, %s replicas, address %s.".formatted(image, replicas, address));
         findOtherDefaultClass()
                 .ifPresent(other -> notes.add("The IngressClass " + other + " stays the default."));
         return notes;
@@ -127,46 +116,37 @@ public final class IngressAddon {
             return;
         }
         if (!pool.get().holds(address.get())) {
+            var spans =
+                    pool.get().spans().stream()
+                            .map(one -> one.first().canonical() + "-" + one.last().canonical());
             throw new ConfigException(
                     "%s is not in load-balancer-pool, which has %s"
-                            .formatted(
-                                    address.get(),
-                                    String.join(
-                                            ", ",
-                                            pool.get().spans().stream()
-                                                    .map(
-                                                            span ->
-                                                                    span.first().canonical()
-                                                                            + "-"
-                                                                            + span.last()
-                                                                                    .canonical())
-                                                    .toList())));
+                            .formatted(address.get(), String.join(", ", spans.toList())));
         }
-        Optional<ObjectNode> holder =
+        Optional<String> holder =
                 reader.stream(new GroupResource("", "services"), "")
                         .filter(
-                                service ->
-                                        !isOwn(service)
-                                                && service.at("/status/loadBalancer/ingress")
-                                                        .valueStream()
-                                                        .map(
-                                                                one ->
-                                                                        IpAddress.find(
-                                                                                one.path("ip")
-                                                                                        .asString(
-                                                                                                "")))
-                                                        .anyMatch(
-                                                                IpAddress.find(address.get())
-                                                                        ::equals))
+                                one ->
+                                        hasAddress(one, address.get())
+                                                && !new Ownership(NAME).owns(one))
+                        .map(one -> one.path("metadata"))
+                        .map(
+                                one ->
+                                        one.path("namespace").asString()
+                                                + "/"
+                                                + one.path("name").asString())
                         .findFirst();
         if (holder.isPresent()) {
             throw new RejectedException(
-                    "%s is in use by the Service %s/%s"
-                            .formatted(
-                                    address.get(),
-                                    holder.get().at("/metadata/namespace").asString(""),
-                                    holder.get().at("/metadata/name").asString("")));
+                    address.get() + " is in use by the Service " + holder.get());
         }
+    }
+
+    private static boolean hasAddress(JsonNode service, String address) {
+        return service.at("/status/loadBalancer/ingress")
+                .valueStream()
+                .map(one -> IpAddress.find(one.path("ip").asString("")))
+                .anyMatch(IpAddress.find(address)::equals);
     }
 
     private List<Manifest> manifests(Map<String, String> options, boolean gateways) {
@@ -219,19 +199,16 @@ public final class IngressAddon {
 
     private Optional<String> findOtherDefaultClass() {
         return reader.stream(new GroupResource("networking.k8s.io", "ingressclasses"), "")
+                .map(one -> one.path("metadata"))
                 .filter(
                         one ->
-                                one.at("/metadata/annotations")
+                                one.path("annotations")
                                         .path(DEFAULT_CLASS)
                                         .asString("")
                                         .equals("true"))
-                .map(one -> one.at("/metadata/name").asString(""))
+                .map(one -> one.path("name").asString(""))
                 .filter(name -> !name.equals("traefik"))
                 .findFirst();
-    }
-
-    private static boolean isOwn(JsonNode object) {
-        return new Ownership(NAME).owns(object);
     }
 
     private static boolean isExternal(Map<String, String> options) {

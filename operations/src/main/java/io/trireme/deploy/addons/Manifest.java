@@ -11,6 +11,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * One object of an add-on, and its place in the operator's files.
@@ -33,7 +34,7 @@ record Manifest(
     static Manifest of(String file, int line, ObjectNode object) {
         String where = place(file, line) + ": ";
         String apiVersion = text(object, "/apiVersion", where);
-        String kind = text(object, "/kind", where);
+        var _ = text(object, "/kind", where);
         if (apiVersion.startsWith("kustomize.config.k8s.io/")) {
             throw new ConfigException(
                     where + "this is a kustomization; add the output of `kubectl kustomize`");
@@ -44,12 +45,11 @@ record Manifest(
         String name = text(object, "/metadata/name", where);
         var metadata = (ObjectNode) object.get("metadata");
         boolean placed = !metadata.path("namespace").asString("").isEmpty();
-        String namespace = placed ? text(object, "/metadata/namespace", where) : "";
         if (!Names.pathSegment(name).isEmpty()) {
             throw new ConfigException(
                     where + "metadata.name " + Names.pathSegment(name).getFirst());
         }
-        if (placed && !Names.dns1123Label(namespace).isEmpty()) {
+        if (placed && !Names.dns1123Label(text(object, "/metadata/namespace", where)).isEmpty()) {
             throw new ConfigException(where + "metadata.namespace is not a valid name");
         }
         for (String field : List.of("labels", "annotations")) {
@@ -57,7 +57,7 @@ record Manifest(
                 throw new ConfigException(where + "metadata." + field + " must be a mapping");
             }
         }
-        ObjectRef written = ObjectRef.of(apiVersion, kind, namespace, name);
+        ObjectRef written = ObjectRef.of(object);
         metadata.remove(SERVER_FIELDS);
         if (written.hasKind("ClusterRole.rbac.authorization.k8s.io")
                 && object.hasNonNull("aggregationRule")) {
@@ -86,12 +86,13 @@ record Manifest(
         return (ObjectNode) Json.parse(json.getBytes(UTF_8));
     }
 
-    /** The object's identity, once its kind's scope is known. */
-    ObjectRef ref(boolean namespaced, String defaultNamespace) {
-        if (!namespaced) {
-            return written.inNamespace("");
-        }
-        return written.namespace().isEmpty() ? written.inNamespace(defaultNamespace) : written;
+    /** The identities that the object may have, if its kind's scope is not known. */
+    Stream<ObjectRef> refs(String defaultNamespace) {
+        return Stream.of(written.scoped(true, defaultNamespace), written.inNamespace(""));
+    }
+
+    String describeMissingKind() {
+        return "the cluster has no kind " + written.kind() + " in " + apiVersion;
     }
 
     String place() {

@@ -1,7 +1,9 @@
 package io.trireme.deploy.addons;
 
-import java.util.HashMap;
+import io.trireme.deploy.wait.Wait;
+
 import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -12,7 +14,9 @@ import java.util.concurrent.Semaphore;
 final class ManifestBudget {
     private final long bytesMax;
     private final Semaphore turns = new Semaphore(2, true);
-    private final Map<Holder, Long> kept = new HashMap<>();
+
+    /** Weak, because a worker may finish its last pass after it was released. */
+    private final Map<Holder, Long> kept = new WeakHashMap<>();
 
     /** A worker. Only its own thread calls these methods. */
     interface Holder {
@@ -24,15 +28,11 @@ final class ManifestBudget {
         void dropUnpacked();
     }
 
-    interface Pass<T> {
-        T run() throws InterruptedException;
-    }
-
     ManifestBudget(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 
-    <T> T run(Holder holder, Pass<T> pass) throws InterruptedException {
+    <T> T run(Holder holder, Wait.Attempt<T, RuntimeException> pass) throws InterruptedException {
         int needed = holder.mustUnpack() ? 1 : 0;
         if (needed > 0) {
             turns.acquire();

@@ -96,26 +96,28 @@ public final class ManifestFiles {
         if (bytesLeft < 0) {
             throw Bundle.tooLarge();
         }
-        String text;
-        try {
-            text = TextFiles.decodeStrictly(bytes, file);
-        } catch (IOException e) {
-            throw new ConfigException(e.getMessage(), e);
-        }
+        String text = decode(bytes, file);
         // A generator that fails leaves such a file, and its objects would be pruned.
         if (text.isBlank()) {
             throw new ConfigException(file + " is empty");
         }
         for (Manifest manifest : ManifestText.parse(file, text)) {
             if (manifest.json().length() > OBJECT_BYTES_MAX) {
+                String cause = "%s: %s is larger than a request to the API may be, which is %d MiB";
                 throw new ConfigException(
-                        "%s: %s is larger than a request to the API may be, which is %d MiB"
-                                .formatted(
-                                        manifest.place(),
-                                        manifest.written(),
-                                        OBJECT_BYTES_MAX >> 20));
+                        cause.formatted(
+                                manifest.place(), manifest.written(), OBJECT_BYTES_MAX >> 20));
             }
             manifests.add(manifest);
+        }
+    }
+
+    /** Decodes an operator's file, whose wrong encoding is the operator's error. */
+    public static String decode(byte[] bytes, String file) {
+        try {
+            return TextFiles.decodeStrictly(bytes, file);
+        } catch (IOException e) {
+            throw new ConfigException(e.getMessage(), e);
         }
     }
 
@@ -133,6 +135,6 @@ public final class ManifestFiles {
      * @param namespace for the objects that name none
      */
     public String pack(String namespace) {
-        return new Bundle(namespace, manifests, List.of(), List.of()).pack();
+        return new Bundle(namespace, manifests).pack();
     }
 }

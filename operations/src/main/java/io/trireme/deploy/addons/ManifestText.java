@@ -10,9 +10,11 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayList;
@@ -87,36 +89,24 @@ final class ManifestText {
     private List<ObjectNode> readJson(String text) {
         var documents = new ArrayList<ObjectNode>();
         try (JsonParser parser = JSON.createParser(text)) {
-            while (parser.nextToken() != null) {
-                if (!(value(parser) instanceof ObjectNode document)) {
-                    throw new ConfigException(
-                            "%s:%d: the document is not an object"
-                                    .formatted(file, parser.currentTokenLocation().getLineNr()));
-                }
-                documents.add(document);
+            // Jackson creates an object's node when it reaches the opening brace.
+            var nodes =
+                    new JsonNodeFactory() {
+                        @Override
+                        public ObjectNode objectNode() {
+                            ObjectNode object = super.objectNode();
+                            lines.put(object, parser.currentTokenLocation().getLineNr());
+                            return object;
+                        }
+                    };
+            while (parser.nextToken() == JsonToken.START_OBJECT) {
+                documents.add((ObjectNode) JSON.reader(nodes).readTree(parser));
+            }
+            if (parser.hasCurrentToken()) {
+                throw new StreamReadException(parser, "the document is not an object");
             }
         }
         return documents;
-    }
-
-    /** Reads the value at the parser, and notes the lines of a document and its items. */
-    private JsonNode value(JsonParser parser) {
-        if (!parser.isExpectedStartObjectToken()) {
-            return JSON.readTree(parser);
-        }
-        ObjectNode object = JSON.createObjectNode();
-        lines.put(object, parser.currentTokenLocation().getLineNr());
-        for (String name = parser.nextName(); name != null; name = parser.nextName()) {
-            if (parser.nextToken() == JsonToken.START_ARRAY && name.equals("items")) {
-                var items = object.putArray(name);
-                while (parser.nextToken() != JsonToken.END_ARRAY) {
-                    items.add(value(parser));
-                }
-            } else {
-                object.set(name, JSON.readTree(parser));
-            }
-        }
-        return object;
     }
 
     private void add(ObjectNode object, int outerLine) {

@@ -2,6 +2,8 @@ package io.trireme.deploy.addons;
 
 import io.trireme.api.GroupVersion;
 
+import tools.jackson.databind.JsonNode;
+
 import java.util.Locale;
 
 /**
@@ -10,8 +12,12 @@ import java.util.Locale;
  * @param namespace empty for a cluster-scoped object
  */
 record ObjectRef(String group, String kind, String namespace, String name) {
-    static ObjectRef of(String apiVersion, String kind, String namespace, String name) {
-        return new ObjectRef(GroupVersion.parse(apiVersion).group(), kind, namespace, name);
+    static ObjectRef of(JsonNode object) {
+        return new ObjectRef(
+                GroupVersion.parse(object.path("apiVersion").asString()).group(),
+                object.path("kind").asString(),
+                object.at("/metadata/namespace").asString(""),
+                object.at("/metadata/name").asString());
     }
 
     /** The kind with its group, such as {@code Deployment.apps} or {@code Secret}. */
@@ -25,6 +31,11 @@ record ObjectRef(String group, String kind, String namespace, String name) {
 
     ObjectRef inNamespace(String other) {
         return new ObjectRef(group, kind, other, name);
+    }
+
+    /** The identity of an object that a manifest names, once its kind's scope is known. */
+    ObjectRef scoped(boolean namespaced, String defaultNamespace) {
+        return inNamespace(!namespaced ? "" : namespace.isEmpty() ? defaultNamespace : namespace);
     }
 
     @Override

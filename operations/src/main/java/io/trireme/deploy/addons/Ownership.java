@@ -6,6 +6,7 @@ import io.trireme.deploy.config.AddonLabel;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,26 +66,26 @@ record Ownership(String addon, String releaseNamespace) {
 
     /** A copy of an object has the label too, but the field manager only if it was restored. */
     boolean owns(JsonNode live) {
+        Optional<String> release = HelmRelease.findOwner(live);
         if (!releaseNamespace.isEmpty()
-                && HelmRelease.findOwner(live)
-                        .equals(Optional.of(releaseNamespace + "/" + addon))) {
+                && release.equals(Optional.of(releaseNamespace + "/" + addon))) {
             return true;
         }
+        // After a handover, Helm has the fields before it writes its annotations.
+        boolean handedOver =
+                !releaseNamespace.isEmpty()
+                        && release.isEmpty()
+                        && EarlierManagers.findEntry(live, HelmRelease.FIELD_MANAGER).isPresent();
         return live.at("/metadata/labels").path(AddonLabel.KEY).asString("").equals(addon)
-                && live.at("/metadata/managedFields")
-                        .valueStream()
-                        .anyMatch(one -> one.path("manager").asString("").equals(fieldManager()));
+                && (handedOver || EarlierManagers.findEntry(live, fieldManager()).isPresent());
     }
 
-    /** The other add-on that has an object in its inventory. */
-    static Optional<String> findHolder(ObjectRef object, Map<String, State> others) {
-        return others.entrySet().stream()
-                .filter(
-                        other ->
-                                other.getValue().inventory().stream()
-                                        .anyMatch(entry -> entry.object().equals(object)))
-                .map(Map.Entry::getKey)
-                .findFirst();
+    /** The add-on of each object in the other add-ons' inventories. */
+    static Map<ObjectRef, String> holders(Map<String, State> others) {
+        var holders = new HashMap<ObjectRef, String>();
+        others.forEach(
+                (name, one) -> one.inventory().forEach(it -> holders.put(it.object(), name)));
+        return holders;
     }
 
     /** The claims, and the StatefulSets that own one, as those of an operator may. */

@@ -5,11 +5,13 @@ import io.trireme.apiserver.ObjectReader;
 import io.trireme.deploy.addons.AddonStore.Entry;
 import io.trireme.deploy.addons.AddonStore.Spec;
 import io.trireme.deploy.addons.AddonStore.State;
-import io.trireme.deploy.addons.DynamicClient.Resource;
+import io.trireme.deploy.addons.DynamicClient.Address;
 import io.trireme.deploy.addons.Ownership.Decision;
+import io.trireme.deploy.addons.Ownership.Fate;
 
 import tools.jackson.databind.JsonNode;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,40 +21,35 @@ record Pruner(String addon, Spec spec, DynamicClient client, ObjectReader reader
     private static final GroupResource CLAIMS = new GroupResource("", "persistentvolumeclaims");
     private static final GroupResource SETS = new GroupResource("apps", "statefulsets");
 
-    record Leftover(Resource resource, JsonNode live, Decision decision) {}
+    static final Comparator<Entry> ORDER =
+            Comparator.comparing((Entry one) -> Stage.of(one.object())).reversed();
+
+    record Leftover(Address address, JsonNode live, Decision decision) {}
 
     /** Returns nothing if the object is gone. */
     Optional<Leftover> inspect(Entry entry, Map<String, State> others) throws InterruptedException {
         ObjectRef object = entry.object();
-        Optional<Resource> resource = client.findInAnyVersion(entry.apiVersion(), object);
-        if (resource.isEmpty()) {
+        Optional<Address> address = client.locateInAnyVersion(entry.apiVersion(), object, "");
+        // If its kind has changed its scope, the name belongs to another object.
+        if (address.filter(one -> one.object().equals(object)).isEmpty()) {
             return Optional.empty();
         }
-        return client.find(resource.get(), object)
-                .map(live -> new Leftover(resource.get(), live, decide(object, live, others)));
+        return client.find(address.get())
+                .map(live -> new Leftover(address.get(), live, decide(object, live, others)));
     }
 
     private Decision decide(ObjectRef object, JsonNode live, Map<String, State> others) {
-        Decision decision =
-                new Ownership(addon, spec.releaseNamespace())
-                        .planPrune(
-                                object,
-                                live,
-                                others,
-                                claims(object.namespace()),
-                                spec.deleteData());
+        var ownership = new Ownership(addon, spec.releaseNamespace());
+        String namespace = object.namespace();
+        List<JsonNode> claims =
+                Ownership.withOwningSets(
+                        reader.stream(CLAIMS, namespace).toList(),
+                        reader.stream(SETS, namespace).toList());
+        Decision decision = ownership.planPrune(object, live, others, claims, spec.deleteData());
         // A chart's Secret may hold the only copy of a password.
-        return spec.source().startsWith(AddonStatus.CHART)
-                        && !spec.deleteData()
-                        && object.hasKind("Secret")
-                        && decision.fate() == Ownership.Fate.DELETE
-                ? new Decision(
-                        Ownership.Fate.KEEP, "it may hold a password; --delete-data deletes it")
+        boolean kept = spec.isChart() && object.hasKind("Secret") && !spec.deleteData();
+        return kept && decision.fate() == Fate.DELETE
+                ? new Decision(Fate.KEEP, "it may hold a password; --delete-data deletes it")
                 : decision;
-    }
-
-    private List<JsonNode> claims(String namespace) {
-        return Ownership.withOwningSets(
-                reader.stream(CLAIMS, namespace).toList(), reader.stream(SETS, namespace).toList());
     }
 }

@@ -1,17 +1,17 @@
 package io.trireme.deploy.addons;
 
+import io.trireme.api.GroupVersion;
 import io.trireme.deploy.config.ConfigException;
 
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The objects in a release, or in the output of {@code helm template} or {@code show crds}. */
 public final class RenderedChart {
@@ -21,15 +21,33 @@ public final class RenderedChart {
     /** More than the API server accepts. The servers parse what a namespace's users can write. */
     private static final int DOCUMENT_LENGTH_MAX = 4 << 20;
 
+    private final String text;
     private final List<Manifest> manifests = new ArrayList<>();
+
+    /** A kind in one version that a CRD serves. */
+    public record Kind(GroupVersion version, String name, String plural, boolean namespaced) {
+        static Stream<Kind> of(Manifest definition) {
+            JsonNode spec = definition.tree().path("spec");
+            String group = spec.path("group").asString("");
+            String name = spec.at("/names/kind").asString("");
+            String plural = spec.at("/names/plural").asString("");
+            boolean namespaced = spec.path("scope").asString("").equals("Namespaced");
+            return spec.path("versions")
+                    .valueStream()
+                    .filter(one -> one.path("served").asBoolean(false))
+                    .map(one -> new GroupVersion(group, one.path("name").asString("")))
+                    .map(version -> new Kind(version, name, plural, namespaced));
+        }
+    }
 
     /**
      * @throws ConfigException with the name of the template that is wrong
      */
-    public RenderedChart(String output) {
+    public RenderedChart(String text) {
+        this.text = text;
         String file = "crds";
         var definitions = new HashSet<ObjectRef>();
-        for (String document : SEPARATOR.split(output, -1)) {
+        for (String document : SEPARATOR.split(text, -1)) {
             var source = SOURCE.matcher(document);
             file = source.find() ? source.group(1) : file;
             if (document.length() > DOCUMENT_LENGTH_MAX) {
@@ -47,6 +65,10 @@ public final class RenderedChart {
         }
     }
 
+    String text() {
+        return text;
+    }
+
     List<Manifest> manifests() {
         return manifests;
     }
@@ -57,23 +79,22 @@ public final class RenderedChart {
     }
 
     /**
-     * The CRDs that would exist when {@code helm install} renders the templates, without their
-     * large schemas.
+     * Whether an object of a release's directory {@code crds} exists, and is not the add-on's.
+     * Charts often bring copies of shared CRDs, which may be older than the cluster's.
      */
-    public Set<JsonNode> definitions() {
-        return manifests.stream()
-                .filter(one -> isInCrds(one) && Stage.of(one.written()) == Stage.DEFINITIONS)
-                .map(RenderedChart::withoutSchemas)
-                .collect(Collectors.toCollection(LinkedHashSet::new));
+    static boolean isForeign(Manifest manifest, Ownership release, DynamicClient client)
+            throws InterruptedException {
+        String namespace = release.releaseNamespace();
+        return !namespace.isEmpty()
+                && isInCrds(manifest)
+                && client.find(manifest, namespace).filter(live -> !release.owns(live)).isPresent();
     }
 
-    private static JsonNode withoutSchemas(Manifest definition) {
-        ObjectNode tree = definition.tree();
-        for (JsonNode version : tree.at("/spec/versions")) {
-            if (version instanceof ObjectNode object) {
-                object.remove("schema");
-            }
-        }
-        return tree;
+    /** The chart's own kinds that would exist when {@code helm install} renders the templates. */
+    public Set<Kind> kinds() {
+        return manifests.stream()
+                .filter(one -> isInCrds(one) && Stage.of(one.written()) == Stage.DEFINITIONS)
+                .flatMap(Kind::of)
+                .collect(Collectors.toSet());
     }
 }

@@ -7,7 +7,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.util.List;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -25,66 +25,52 @@ final class TakenFields {
                     "apiextensions.k8s.io",
                     "apiregistration.k8s.io");
 
-    private final ObjectRef object;
+    static final TakenFields NONE = new TakenFields(false, Set.of());
+
+    private final boolean hasWebhooks;
     private final Set<String> takenBefore;
-    private final SortedSet<String> taken = new TreeSet<>();
+
+    /** All fields that controllers have changed, each with its manager. */
+    private final Set<String> taken = new HashSet<>();
+
+    /** Those that are left to a controller because it changed them twice. */
     private final SortedSet<String> contested = new TreeSet<>();
 
-    /**
-     * Fields, each with its manager.
-     *
-     * @param taken all that controllers have changed
-     * @param contested those that are left to a controller because it changed them twice
-     */
-    record Result(Set<String> taken, List<String> contested) {
-        static final Result NONE = new Result(Set.of(), List.of());
-
-        /** Tells the operator of a healthy object that it differs from its manifest. */
-        Health remark(Health health) {
-            return contested.isEmpty() || !health.equals(Health.HEALTHY)
-                    ? health
-                    : new Health(
-                            Phase.HEALTHY,
-                            "it differs from its manifest, because "
-                                    + String.join(", and ", contested));
-        }
+    private TakenFields(boolean hasWebhooks, Set<String> takenBefore) {
+        this.hasWebhooks = hasWebhooks;
+        this.takenBefore = takenBefore;
+        taken.addAll(takenBefore);
     }
 
-    private TakenFields(ObjectRef object, Set<String> takenBefore) {
-        this.object = object;
-        this.takenBefore = takenBefore;
+    /** Tells the operator of a healthy object that it differs from its manifest. */
+    Health remark(Health health) {
+        String remark = "it differs from its manifest, because " + String.join(", and ", contested);
+        return contested.isEmpty() || !health.equals(Health.HEALTHY)
+                ? health
+                : new Health(Phase.HEALTHY, remark);
     }
 
     /**
      * Removes the fields that are left to controllers from the body of an apply.
      *
-     * @param takenBefore from the previous apply of the same manifest
+     * @param before from the previous apply of the same manifest
      */
-    static Result leave(
+    static TakenFields leave(
             Ownership ownership,
             ObjectRef object,
             JsonNode live,
             ObjectNode body,
-            Set<String> takenBefore) {
-        var fields = new TakenFields(object, takenBefore);
-        fields.taken.addAll(takenBefore);
-        JsonNode entries = live.at("/metadata/managedFields");
-        JsonNode own =
-                entries.valueStream()
-                        .filter(
-                                one ->
-                                        EarlierManagers.manager(one)
-                                                .equals(ownership.fieldManager()))
-                        .findFirst()
-                        .orElse(MissingNode.getInstance())
-                        .path("fieldsV1");
-        for (JsonNode entry : entries) {
+            TakenFields before) {
+        var fields = new TakenFields(GROUPS_WITH_WEBHOOKS.contains(object.group()), before.taken);
+        var ownEntry = EarlierManagers.findEntry(live, ownership.fieldManager());
+        JsonNode own = ownEntry.orElse(MissingNode.getInstance()).path("fieldsV1");
+        for (JsonNode entry : live.at("/metadata/managedFields")) {
             String manager = EarlierManagers.manager(entry);
             if (!EarlierManagers.isCommand(manager) && !manager.equals(ownership.fieldManager())) {
                 fields.visit(manager + " keeps changing ", entry.path("fieldsV1"), own, live, body);
             }
         }
-        return new Result(fields.taken, List.copyOf(fields.contested));
+        return fields;
     }
 
     /** A field that the add-on still owns differs because the manifest has changed. */
@@ -114,7 +100,7 @@ final class TakenFields {
 
     /** Resetting these even once would break a webhook, or let requests pass it. */
     private boolean isNeverReset(String name, JsonNode value) {
-        return GROUPS_WITH_WEBHOOKS.contains(object.group())
+        return hasWebhooks
                 && (name.equals("caBundle")
                         || (name.equals("failurePolicy") && value.asString("").equals("Fail")));
     }
@@ -127,17 +113,13 @@ final class TakenFields {
         if (!key.startsWith("k:")) {
             return Optional.empty();
         }
-        // A manifest may omit a part of the key that has a default, such as a port's protocol.
         JsonNode parts = JsonMapper.shared().readTree(key.substring(2));
-        return parent.valueStream()
-                .filter(
-                        item ->
-                                parts.propertyStream()
-                                        .allMatch(
-                                                part ->
-                                                        item.optional(part.getKey())
-                                                                .map(part.getValue()::equals)
-                                                                .orElse(true)))
-                .findFirst();
+        return parent.valueStream().filter(item -> hasKey(item, parts)).findFirst();
+    }
+
+    /** A manifest may omit a part of the key that has a default, such as a port's protocol. */
+    private static boolean hasKey(JsonNode item, JsonNode parts) {
+        return parts.propertyNames().stream()
+                .allMatch(name -> !item.has(name) || item.get(name).equals(parts.get(name)));
     }
 }

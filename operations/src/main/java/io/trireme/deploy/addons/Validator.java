@@ -1,7 +1,8 @@
 package io.trireme.deploy.addons;
 
 import io.trireme.client.ApiClientException;
-import io.trireme.deploy.addons.Applier.Target;
+import io.trireme.deploy.addons.Change.Step;
+import io.trireme.deploy.addons.DynamicClient.Address;
 
 import java.util.Optional;
 
@@ -22,8 +23,17 @@ final class Validator {
     }
 
     /** The name under which an object is tried while the one that it replaces still exists. */
-    static ObjectRef standIn(ObjectRef object) {
-        return new ObjectRef(object.group(), object.kind(), object.namespace(), STAND_IN);
+    static Address standIn(Address address) {
+        ObjectRef object = address.object();
+        return address.at(
+                new ObjectRef(object.group(), object.kind(), object.namespace(), STAND_IN));
+    }
+
+    /** Whether an apply failed because a Job's template cannot be changed. */
+    static boolean needsReplacing(ObjectRef object, ApiClientException e) {
+        return object.hasKind("Job.batch")
+                && e.isInvalid()
+                && e.getMessage().contains("field is immutable");
     }
 
     /** An apply reports a field that the schema lacks with 500. */
@@ -32,26 +42,47 @@ final class Validator {
     }
 
     /**
-     * Returns why the object is invalid. Other rejections do not count, because the add-on's
-     * earlier objects may remove their cause.
+     * Returns the step to show instead, if the object cannot simply be applied.
      *
-     * @param replaces whether an object of that name will be deleted first
+     * @param redefined whether the change also changes the CRD of the object's kind
      */
-    Optional<ApiClientException> findFault(Target target, boolean replaces)
+    Optional<Step> check(Manifest manifest, String namespace, boolean redefined)
             throws InterruptedException {
-        if (stopped) {
-            skip();
+        ObjectRef written = manifest.written();
+        Optional<Address> address = client.locate(manifest.apiVersion(), written, namespace);
+        if (address.isEmpty() && Stage.of(written) != Stage.CUSTOM_RESOURCES) {
+            return Optional.of(Step.invalid(manifest, written, manifest.describeMissingKind()));
+        }
+        if (address.isEmpty() || redefined || stopped) {
+            skipped++;
             return Optional.empty();
         }
-        ObjectRef object = target.object();
-        boolean moved = !object.namespace().isEmpty() && !client.hasNamespace(object.namespace());
-        object = moved ? object.inNamespace("default") : object;
-        try {
-            if ((moved || replaces) && client.find(target.resource(), object).isPresent()) {
-                object = standIn(object);
+        ObjectRef object = address.get().object();
+        Optional<ApiClientException> fault = findFault(manifest, address.get());
+        // Helm replaces no Job.
+        if (ownership.releaseNamespace().isEmpty()
+                && fault.filter(e -> needsReplacing(object, e)).isPresent()) {
+            fault = findFault(manifest, standIn(address.get()));
+            if (fault.isEmpty()) {
+                return Optional.of(Step.of("replace", object, "it runs again"));
             }
-            client.dryRun(
-                    target.resource(), object, ownership.mark(target.manifest(), object), manager);
+        }
+        return fault.map(e -> Step.invalid(manifest, object, e.getMessage()));
+    }
+
+    /**
+     * Returns why the object is invalid. Other rejections do not count, because the add-on's
+     * earlier objects may remove their cause.
+     */
+    private Optional<ApiClientException> findFault(Manifest manifest, Address address)
+            throws InterruptedException {
+        ObjectRef object = address.object();
+        try {
+            if (!object.namespace().isEmpty() && !client.hasNamespace(object.namespace())) {
+                Address moved = address.at(object.inNamespace("default"));
+                address = client.find(moved).isPresent() ? standIn(moved) : moved;
+            }
+            client.dryRun(address, ownership.mark(manifest, address.object()), manager);
         } catch (ApiClientException e) {
             boolean policy =
                     e.getMessage().matches("(?s).*(admission webhook|AdmissionPolicy ').*");
@@ -60,20 +91,14 @@ final class Validator {
             }
             // A webhook that hangs would cost its timeout for each further object.
             stopped = e.code() >= 500;
-            skip();
+            skipped++;
         }
         return Optional.empty();
     }
 
-    void skip() {
-        skipped++;
-    }
-
     Optional<String> findNote() {
-        return skipped == 0
-                ? Optional.empty()
-                : Optional.of(
-                        "Not validated, because their CRD is not in place or admission rejected the dry run: %d of the objects."
-                                .formatted(skipped));
+        String note =
+                "Not validated, because their CRD is not in place or admission rejected the dry run: %d of the objects.";
+        return skipped == 0 ? Optional.empty() : Optional.of(note.formatted(skipped));
     }
 }

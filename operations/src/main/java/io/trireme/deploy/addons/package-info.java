@@ -1,8 +1,8 @@
 /**
  * Add-ons: manifests that are kept in the store, applied in order, repaired and pruned.
  *
- * <p>Only the Raft leader works on them, with one virtual thread for each add-on. All of its
- * writes, to the API and to the inventories, carry its fence.
+ * <p>Only the Raft leader works on them, with one thread for each add-on. All of its writes, to the
+ * API and to the inventories, carry its fence.
  *
  * <ul>
  *   <li>An object is in an add-on's inventory before it is applied, and until it is gone or

@@ -105,13 +105,7 @@ final class AddonStoreTest {
 
     @Test
     void changesWaitForTheClusterVersionAndTheIngressForAPool() {
-        var older =
-                new ForwardingStore(keys) {
-                    @Override
-                    public ClusterVersion clusterVersion() {
-                        return ClusterVersion.ENCRYPTION;
-                    }
-                };
+        Store older = at(ClusterVersion.ENCRYPTION);
         var change = Change.enable("ingress", Map.of("address", "192.0.2.7"));
 
         assertTrue(rejection(older, change).contains("trireme upgrade finish"));
@@ -131,15 +125,43 @@ final class AddonStoreTest {
     }
 
     @Test
-    void releaseCannotReplaceManifestsWhoseObjectsWouldBePruned() {
+    void releaseReplacesManifestsOnlyOnceNoLeaderWouldPruneTheirObjects() throws IOException {
         assertTrue(store.submit("a", Revision.ZERO, SPEC, ""));
-        String packed = new Bundle("a", List.of(), List.of(), List.of()).pack();
+        String packed = new Bundle("a", List.of()).pack();
         var release = Change.add("a", "", packed, false).with(Change.HELM_NAMESPACE, "a");
-        var addons = new Addons(keys, null, List::of, () -> null, Optional.empty());
+        var addons = addons(at(ClusterVersion.OPERATIONS));
         var submission = new Change.Submission(release, "1", UUID.randomUUID().toString());
 
         assertThrows(RejectedException.class, () -> addons.submit(submission, "admin"));
         assertEquals(Map.of("a", SPEC), store.localSpecs());
+        assertTrue(rejection(at(ClusterVersion.OPERATIONS), release).contains("upgrade finish"));
+
+        addons(at(ClusterVersion.HELM_HANDOVER)).submit(submission, "admin");
+        assertTrue(store.localSpecs().get("a").isRelease());
+    }
+
+    @Test
+    void statusNamesAFailureAsSoonAsItIsRecorded() {
+        assertTrue(store.submit("a", Revision.ZERO, SPEC, ""));
+        var addons = addons(keys);
+        assertEquals(List.of(), addons.problems(null));
+        var failed = new State("1", Phase.FAILED, List.of(), List.of(), List.of(), List.of());
+
+        assertTrue(
+                store.writeState(store.takeFence(), "a", new Stored<>(failed, Revision.ZERO))
+                        .isPresent());
+
+        assertEquals("the add-on a has failed", addons.problems(null).getFirst().message());
+    }
+
+    @Test
+    void remarkOnAHealthyDefinitionDoesNotHoldUpHelm() {
+        var remark = Finding.of("crd", new Health(Phase.HEALTHY, "it differs from its manifest"));
+        var findings = List.of(Finding.of("", Health.waiting(Finding.AWAITS_HELM)), remark);
+
+        assertTrue(
+                new AddonStatus("a", "", "1", Phase.PROGRESSING, 1, findings, List.of(), Map.of())
+                        .awaitsHelm());
     }
 
     @Test
@@ -152,8 +174,20 @@ final class AddonStoreTest {
     }
 
     private static String rejection(Store keys, Change change) {
-        var addons = new Addons(keys, null, List::of, () -> null, Optional.empty());
-        return assertThrows(RejectedException.class, () -> addons.plan(change)).getMessage();
+        return assertThrows(RejectedException.class, () -> addons(keys).plan(change)).getMessage();
+    }
+
+    private static Addons addons(Store keys) {
+        return new Addons(keys, null, List::of, () -> null, Optional.empty());
+    }
+
+    private Store at(ClusterVersion version) {
+        return new ForwardingStore(keys) {
+            @Override
+            public ClusterVersion clusterVersion() {
+                return version;
+            }
+        };
     }
 
     @Test

@@ -1,6 +1,8 @@
 package io.trireme.deploy.addons;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -12,6 +14,7 @@ import io.trireme.deploy.addons.Ownership.Fate;
 import org.junit.jupiter.api.Test;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 import java.util.List;
 import java.util.Map;
@@ -40,6 +43,18 @@ final class OwnershipTest {
         assertEquals(Fate.DELETE, fate(SECRET, OWN, false));
         assertEquals(Fate.RELEASE, fate(SECRET, live("web", "kubectl"), true));
         assertEquals(Fate.RELEASE, fate(SECRET, live("other", "trireme-addon-web"), true));
+    }
+
+    @Test
+    void handedOverObjectBelongsToTheReleaseBeforeHelmHasAnnotatedIt() {
+        var release = new Ownership("web", "shop");
+        var handedOver = (ObjectNode) live("web", "helm");
+
+        assertTrue(release.owns(handedOver));
+        assertFalse(WEB.owns(handedOver));
+        assertFalse(release.owns(live("other", "helm")));
+        handedOver.withObject("/metadata/annotations").put("meta.helm.sh/release-name", "other");
+        assertFalse(release.owns(handedOver));
     }
 
     @Test

@@ -8,8 +8,6 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.util.Set;
-
 final class TakenFieldsTest {
     private static final ObjectRef WEBHOOKS =
             new ObjectRef(
@@ -50,7 +48,7 @@ final class TakenFieldsTest {
                           {"manager": "other", "fieldsV1": %s}]}, "webhooks": [%s]}"""
                                 .formatted(ownership.fieldManager(), ownFields, BOTH, actual));
         var body = (ObjectNode) json("{\"webhooks\": [" + wanted + "]}");
-        var _ = TakenFields.leave(ownership, WEBHOOKS, live, body, Set.of());
+        var _ = TakenFields.leave(ownership, WEBHOOKS, live, body, TakenFields.NONE);
         return body.at("/webhooks/0");
     }
 

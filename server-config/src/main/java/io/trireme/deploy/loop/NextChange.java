@@ -23,6 +23,10 @@ public record NextChange(Store store, KeyRange keys, Revision from, Duration lim
                 store, KeyRange.prefix(prefix), store.status().revision().next(), LIMIT);
     }
 
+    public NextChange within(Duration other) {
+        return new NextChange(store, keys, from, other);
+    }
+
     /** Waits for the change or the limit, and returns the pause before the loop's next step. */
     public Duration await() throws InterruptedException {
         try (Watch watch = store.watch(keys, from)) {
