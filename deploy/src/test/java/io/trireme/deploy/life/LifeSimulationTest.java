@@ -198,27 +198,24 @@ final class LifeSimulationTest {
                         "waiting to join|revert runs|the cluster has a server|member remove(?= server-3 ends)"));
     }
 
+    /** The write must miss the third server and the bucket, and which seeds do that changes. */
     @Test
     void lossOfAWriteThatOnlyRevertedServersKnewNeedsNoReport() throws IOException {
-        Plan plan =
-                PlanText.parse(
-                        """
-                        seed 2700400565
-                        servers 3
-                        round
-                        rotate-secrets at=670ms variant=999
-                        disk-full on=2 at=961ms for=8983ms variant=935
-                        round
-                        rotate-ca-finish at=0ms variant=156
-                        disk-missing on=3 at=4835ms for=6281ms variant=97
-                        round
-                        restart at=0ms variant=499
-                        bucket-full at=4300ms for=5568ms variant=770
-                        revert on=2,3 at=181ms for=3025ms variant=740
-                        renew-certificates on=3 at=3626ms variant=115
-                        """);
-
-        assertTraced("only reverted servers knew", Life.of(plan));
+        String plan =
+                """
+                servers 3
+                round
+                bucket-down at=0ms for=9000ms variant=472
+                kill on=1 at=0ms for=8000ms variant=980
+                revert on=2,3 at=5000ms for=3025ms variant=740
+                """;
+        for (int seed = 1; seed < 100; seed++) {
+            Life life = passing(Life.of(PlanText.parse("seed " + seed + "\n" + plan)));
+            if (!events(life.trace(), "only reverted servers knew").isEmpty()) {
+                return;
+            }
+        }
+        fail("every write had a witness");
     }
 
     @Test
