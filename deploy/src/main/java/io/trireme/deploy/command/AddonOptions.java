@@ -178,13 +178,14 @@ final class AddonOptions {
 
     /** Warnings of the hooks that release 0.4.0 has not finished, and later servers do not run. */
     static List<String> unfinishedHooks(AdminClient client) throws InterruptedException {
-        String warning =
-                "the chart %s has unfinished hooks; let them finish first, or repeat its `trireme addon` command after the upgrade";
         Predicate<Finding> ofHook = one -> one.message().matches("(pre|post)-\\w+ hook: .*");
         try {
             return client.get(AddonRoutes.ADDONS, Listing.class).addons().stream()
                     .filter(addon -> addon.findings().stream().anyMatch(ofHook))
-                    .map(addon -> warning.formatted(addon.name()))
+                    .map(AddonStatus::name)
+                    .map(
+                            "the chart %s has unfinished hooks; let them finish first, or repeat its `trireme addon` command after the upgrade"
+                                    ::formatted)
                     .toList();
         } catch (IOException e) {
             return List.of(

@@ -103,10 +103,9 @@ public final class ManifestFiles {
         }
         for (Manifest manifest : ManifestText.parse(file, text)) {
             if (manifest.json().length() > OBJECT_BYTES_MAX) {
-                String cause = "%s: %s is larger than a request to the API may be, which is %d MiB";
                 throw new ConfigException(
-                        cause.formatted(
-                                manifest.place(), manifest.written(), OBJECT_BYTES_MAX >> 20));
+                        "%s: %s is larger than a request to the API may be, which is 3 MiB"
+                                .formatted(manifest.place(), manifest.written()));
             }
             manifests.add(manifest);
         }

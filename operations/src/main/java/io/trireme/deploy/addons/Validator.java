@@ -97,8 +97,10 @@ final class Validator {
     }
 
     Optional<String> findNote() {
-        String note =
-                "Not validated, because their CRD is not in place or admission rejected the dry run: %d of the objects.";
-        return skipped == 0 ? Optional.empty() : Optional.of(note.formatted(skipped));
+        return Optional.of(skipped)
+                .filter(count -> count > 0)
+                .map(
+                        "Not validated, because their CRD is not in place or admission rejected the dry run: %d of the objects."
+                                ::formatted);
     }
 }
