@@ -115,7 +115,8 @@ final class AddonSource {
                 return options.run(cluster, client, change);
             }
             try (var helm = Helm.open("helm")) {
-                Helm.Chart chart = fetch(helm);
+                helm.addValues(values, settings);
+                Helm.Chart chart = helm.fetch(reference.orElseThrow(), repository, version);
                 var course = new ChartChange(client, options, name.orElse(chart.name()), namespace);
                 // Where Helm patches, it accepts objects that the dry run's apply rejects.
                 boolean validates = validate && helm.isServerSide(course.release);
@@ -141,14 +142,6 @@ final class AddonSource {
                 namespace.or(AddonOptions.context(client, addon)::namespace).orElse("default");
         return Change.add(addon, origin, manifests.pack(target), deleteData)
                 .with(Change.DEFAULT_NAME, name.isEmpty());
-    }
-
-    private Helm.Chart fetch(Helm helm) throws IOException, InterruptedException {
-        for (Path file : values) {
-            helm.addValues(file);
-        }
-        settings.forEach(helm::set);
-        return helm.fetch(reference.orElseThrow(), repository, version);
     }
 
     private Change render(Helm helm, Helm.Chart chart, ChartRelease release, boolean deleteData)

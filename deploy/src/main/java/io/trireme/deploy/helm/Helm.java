@@ -77,8 +77,16 @@ public final class Helm implements AutoCloseable {
         return helm;
     }
 
-    /** Copies the values, because a pipe can be read only once. Later ones take precedence. */
-    public void addValues(Path file) throws IOException {
+    /** Later values take precedence. */
+    public void addValues(List<Path> files, Map<String, String> settings) throws IOException {
+        for (Path file : files) {
+            valueFlags.add("--values=" + copy(file));
+        }
+        settings.forEach((key, value) -> valueFlags.add("--set=" + key + "=" + value));
+    }
+
+    /** Copies the values, because a pipe can be read only once. */
+    private Path copy(Path file) throws IOException {
         if (Files.isDirectory(file)) {
             throw new ConfigException(file + " is a directory, not a file of values");
         }
@@ -99,12 +107,7 @@ public final class Helm implements AutoCloseable {
         } catch (ApiStatusException e) {
             throw new ConfigException(file + ": " + e.getMessage().replaceFirst("^yaml: ", ""), e);
         }
-        Path copy = directory.resolve("values-" + valueFlags.size() + ".yaml");
-        valueFlags.add("--values=" + Files.writeString(copy, text));
-    }
-
-    public void set(String key, String value) {
-        valueFlags.add("--set=" + key + "=" + value);
+        return Files.writeString(directory.resolve("values-" + valueFlags.size() + ".yaml"), text);
     }
 
     /** Downloads the chart unless it is a path, so that all renderings are of the same one. */
