@@ -45,7 +45,7 @@
     <jackson.version>3.3.1</jackson.version>
     <fabric8.version>8.0.0</fabric8.version>
     <error-prone.version>2.54.0</error-prone.version>
-    <google-java-format.version>1.37.0</google-java-format.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
     <!-- JVMs that a module's integration tests run in, side by side; those that mostly wait have more. -->
     <it.forks>1</it.forks>
     <!-- Limits the optimizing compiler. The profiles of long runs, which repay it, leave this empty.

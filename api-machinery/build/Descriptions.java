@@ -146,16 +146,10 @@ final class Descriptions {
     private static TreeMap<String, String> serializedNames(ClassModel model) {
         TreeMap<String, String> names = new TreeMap<>();
         model.fields()
-                .forEach(
-                        field ->
-                                text(field, "Lcom/google/gson/annotations/SerializedName;", "value")
-                                        .ifPresent(
-                                                name ->
-                                                        names.put(
-                                                                plain(
-                                                                        field.fieldName()
-                                                                                .stringValue()),
-                                                                name)));
+                .forEach(field ->
+                        text(field, "Lcom/google/gson/annotations/SerializedName;", "value")
+                                .ifPresent(name ->
+                                        names.put(plain(field.fieldName().stringValue()), name)));
         return names;
     }
 
@@ -164,14 +158,13 @@ final class Descriptions {
         TreeMap<String, String> names = serializedNames(model);
         TreeMap<String, String> fields = new TreeMap<>();
         model.methods()
-                .forEach(
-                        method -> {
-                            String getter = method.methodName().stringValue();
-                            String field = plain(getter.replaceFirst("^(get|is)", ""));
-                            text(method, "Lio/swagger/annotations/ApiModelProperty;", "value")
-                                    .filter(text -> !text.isEmpty() && names.containsKey(field))
-                                    .ifPresent(text -> fields.put(names.get(field), text));
-                        });
+                .forEach(method -> {
+                    String getter = method.methodName().stringValue();
+                    String field = plain(getter.replaceFirst("^(get|is)", ""));
+                    text(method, "Lio/swagger/annotations/ApiModelProperty;", "value")
+                            .filter(text -> !text.isEmpty() && names.containsKey(field))
+                            .ifPresent(text -> fields.put(names.get(field), text));
+                });
         return fields;
     }
 

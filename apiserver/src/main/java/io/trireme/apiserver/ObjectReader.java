@@ -46,13 +46,12 @@ public interface ObjectReader {
     default Stream<ObjectNode> labelled(
             GroupResource resource, String namespace, String label, Set<String> values) {
         return stream(resource, namespace)
-                .filter(
-                        object ->
-                                object.at("/metadata/labels")
-                                        .path(label)
-                                        .stringValueOpt()
-                                        .filter(values::contains)
-                                        .isPresent());
+                .filter(object ->
+                        object.at("/metadata/labels")
+                                .path(label)
+                                .stringValueOpt()
+                                .filter(values::contains)
+                                .isPresent());
     }
 
     /** The length of {@link #stream}, without reading any object. */

@@ -26,7 +26,8 @@ final class YamlTextTest {
         JsonNode tree =
                 tree(
                         """
-                        {"z": [1, 2.5, true, null, {}, []], "a": {"no": "1", "t": "x\\ny\\n", "c": "a: b", "e": ""}}""");
+                        {"z": [1, 2.5, true, null, {}, []], "a": {"no": "1", "t": "x\\ny\\n", "c": "a: b", "e": ""}}\
+                        """);
 
         assertEquals(
                 """

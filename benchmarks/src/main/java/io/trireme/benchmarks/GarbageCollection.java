@@ -81,14 +81,13 @@ final class GarbageCollection {
                                 .build();
                 slots.acquire();
                 created.add(
-                        threads.submit(
-                                () -> {
-                                    try {
-                                        return configMaps.create(dependent);
-                                    } finally {
-                                        slots.release();
-                                    }
-                                }));
+                        threads.submit(() -> {
+                            try {
+                                return configMaps.create(dependent);
+                            } finally {
+                                slots.release();
+                            }
+                        }));
             }
         }
         for (var one : created) {

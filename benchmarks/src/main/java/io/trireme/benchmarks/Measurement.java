@@ -16,7 +16,8 @@ public record Measurement(String name, String unit, double goal, List<Double> va
     public static final String HEADER =
             """
             | what | median | max | goal | met | raw values |
-            |---|---|---|---|---|---|""";
+            |---|---|---|---|---|---|\
+            """;
 
     public Measurement {
         values = List.copyOf(values);

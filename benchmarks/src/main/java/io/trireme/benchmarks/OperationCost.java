@@ -55,21 +55,19 @@ public final class OperationCost {
             cluster.copyLogs(Path.of("benchmarks/target/operations-logs"));
         }
         System.out.println(Measurement.HEADER);
-        rows.forEach(
-                (command, costs) -> {
-                    System.out.println(
-                            new Measurement("`trireme " + command + "`", "s", 300, costs.seconds())
-                                    .row());
-                    System.out.println(
-                            new Measurement("longest write pause", "s", 1, costs.pauses()).row());
-                    System.out.println(
-                            new Measurement(
-                                            "lost writes, stale reads and watch gaps",
-                                            "",
-                                            1,
-                                            costs.violations())
-                                    .row());
-                });
+        rows.forEach((command, costs) -> {
+            System.out.println(
+                    new Measurement("`trireme " + command + "`", "s", 300, costs.seconds()).row());
+            System.out.println(
+                    new Measurement("longest write pause", "s", 1, costs.pauses()).row());
+            System.out.println(
+                    new Measurement(
+                                    "lost writes, stale reads and watch gaps",
+                                    "",
+                                    1,
+                                    costs.violations())
+                            .row());
+        });
     }
 
     /** Each command has new clients, because the one before may have replaced their certificate. */

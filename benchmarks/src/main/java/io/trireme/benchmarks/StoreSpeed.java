@@ -133,14 +133,13 @@ public final class StoreSpeed {
         long end = System.nanoTime() + SECONDS * 1_000_000_000L;
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int thread = 0; thread < threadCount; thread++) {
-                threads.execute(
-                        () -> {
-                            while (System.nanoTime() < end) {
-                                long start = System.nanoTime();
-                                action.accept(counter.incrementAndGet());
-                                times.add(System.nanoTime() - start);
-                            }
-                        });
+                threads.execute(() -> {
+                    while (System.nanoTime() < end) {
+                        long start = System.nanoTime();
+                        action.accept(counter.incrementAndGet());
+                        times.add(System.nanoTime() - start);
+                    }
+                });
             }
         }
         long[] sorted = times.stream().mapToLong(Long::longValue).sorted().toArray();

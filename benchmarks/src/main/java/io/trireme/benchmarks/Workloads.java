@@ -115,18 +115,18 @@ final class Workloads {
 
     private static String jobManifest(int completions) {
         return """
-               apiVersion: batch/v1
-               kind: Job
-               metadata: {name: many, namespace: %s}
-               spec:
-                 completions: %d
-                 parallelism: %d
-                 template:
-                   metadata: {annotations: {hollow.trireme.io/run-ms: "1000"}}
-                   spec:
-                     restartPolicy: Never
-                     containers: [{name: main, image: "%s"}]
-               """
+        apiVersion: batch/v1
+        kind: Job
+        metadata: {name: many, namespace: %s}
+        spec:
+          completions: %d
+          parallelism: %d
+          template:
+            metadata: {annotations: {hollow.trireme.io/run-ms: "1000"}}
+            spec:
+              restartPolicy: Never
+              containers: [{name: main, image: "%s"}]
+        """
                 .formatted(NAMESPACE, completions, PARALLELISM, IMAGE);
     }
 

@@ -129,15 +129,14 @@ public final class RoleProbe implements AutoCloseable {
                         .withContainers(new ContainerBuilder(container()).build())
                         .endSpec()
                         .build();
-        return repeat(
-                () -> {
-                    var found = pods.find(namespace, name);
-                    if (found.isEmpty()) {
-                        pods.create(pod);
-                        return false;
-                    }
-                    return found.get().getSpec().getNodeName() != null;
-                });
+        return repeat(() -> {
+            var found = pods.find(namespace, name);
+            if (found.isEmpty()) {
+                pods.create(pod);
+                return false;
+            }
+            return found.get().getSpec().getNodeName() != null;
+        });
     }
 
     private Moments askControllers() throws InterruptedException {
@@ -145,29 +144,19 @@ public final class RoleProbe implements AutoCloseable {
         var pods = client.resource(Pod.class);
         var wanted = deployment();
         long created =
-                repeat(
-                        () -> {
-                            if (deployments.find(namespace, name).isEmpty()) {
-                                deployments.create(wanted);
-                                return false;
-                            }
-                            return !pods.list(namespace, ListOptions.labels("probe=" + name))
-                                    .items()
-                                    .isEmpty();
-                        });
+                repeat(() -> {
+                    if (deployments.find(namespace, name).isEmpty()) {
+                        deployments.create(wanted);
+                        return false;
+                    }
+                    return !pods.list(namespace, ListOptions.labels("probe=" + name))
+                            .items()
+                            .isEmpty();
+                });
         long running =
-                repeat(
-                        () ->
-                                pods
-                                        .list(namespace, ListOptions.labels("probe=" + name))
-                                        .items()
-                                        .stream()
-                                        .anyMatch(
-                                                pod ->
-                                                        "Running"
-                                                                .equals(
-                                                                        pod.getStatus()
-                                                                                .getPhase())));
+                repeat(() ->
+                        pods.list(namespace, ListOptions.labels("probe=" + name)).items().stream()
+                                .anyMatch(pod -> "Running".equals(pod.getStatus().getPhase())));
         return new Moments(created, running);
     }
 

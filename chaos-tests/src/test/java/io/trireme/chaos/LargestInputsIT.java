@@ -55,7 +55,8 @@ final class LargestInputsIT {
                 {"metadata": {"name": "trees.example.test"},
                  "spec": {"group": "example.test", "scope": "Namespaced", "names": {"kind": "Tree", "plural": "trees"},
                   "versions": [{"name": "v1", "served": true, "storage": true,
-                   "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": true}}}]}}""");
+                   "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": true}}}]}}\
+                """);
         cluster.kubectl()
                 .run("wait", "--for=condition=Established", "crd/trees.example.test")
                 .requireSuccess();

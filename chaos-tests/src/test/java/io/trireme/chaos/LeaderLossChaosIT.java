@@ -108,12 +108,11 @@ final class LeaderLossChaosIT {
             assertTrue(term(after, leader) > term(before, killed), after::toString);
         }
         before.leaders()
-                .forEach(
-                        (name, led) -> {
-                            var now = after.leaders().get(name);
-                            assertNotEquals(killed, now.holder(), name);
-                            assertTransitionsTellOfAMove(name, led, now);
-                        });
+                .forEach((name, led) -> {
+                    var now = after.leaders().get(name);
+                    assertNotEquals(killed, now.holder(), name);
+                    assertTransitionsTellOfAMove(name, led, now);
+                });
         String table = cluster.trireme("status").out();
         assertTrue(table.lines().anyMatch(line -> line.matches(killed + " .*no .*")), table);
         System.out.println(table);

@@ -187,7 +187,8 @@ final class RefusedWrites implements AutoCloseable {
 
     private static String configMap(String name, String kept) {
         return """
-               {"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"%s"},"data":{"kept":"%s"}}"""
+        {"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"%s"},"data":{"kept":"%s"}}\
+        """
                 .formatted(name, kept);
     }
 

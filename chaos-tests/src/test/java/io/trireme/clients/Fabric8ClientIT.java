@@ -117,10 +117,9 @@ class Fabric8ClientIT {
         assertEquals(Map.of("strategic", "1"), applied.getMetadata().getLabels());
         assertTrue(
                 applied.getMetadata().getManagedFields().stream()
-                        .anyMatch(
-                                entry ->
-                                        entry.getManager().equals("fabric8-test")
-                                                && entry.getOperation().equals("Apply")));
+                        .anyMatch(entry ->
+                                entry.getManager().equals("fabric8-test")
+                                        && entry.getOperation().equals("Apply")));
     }
 
     @Test
@@ -246,20 +245,19 @@ class Fabric8ClientIT {
         var changed =
                 deployments
                         .withName("web")
-                        .edit(
-                                web ->
-                                        new DeploymentBuilder(web)
-                                                .editSpec()
-                                                .withReplicas(3)
-                                                .editTemplate()
-                                                .editSpec()
-                                                .editFirstContainer()
-                                                .withImage("nginx:2")
-                                                .endContainer()
-                                                .endSpec()
-                                                .endTemplate()
-                                                .endSpec()
-                                                .build());
+                        .edit(web ->
+                                new DeploymentBuilder(web)
+                                        .editSpec()
+                                        .withReplicas(3)
+                                        .editTemplate()
+                                        .editSpec()
+                                        .editFirstContainer()
+                                        .withImage("nginx:2")
+                                        .endContainer()
+                                        .endSpec()
+                                        .endTemplate()
+                                        .endSpec()
+                                        .build());
         var done =
                 deployments
                         .withName("web")

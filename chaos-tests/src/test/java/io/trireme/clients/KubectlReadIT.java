@@ -331,13 +331,12 @@ class KubectlReadIT {
     @ConcurrentTest
     void topListsEveryNode() {
         await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(
-                        () ->
-                                assertEquals(
-                                        List.of("NAME", "hollow-1", "hollow-2", "hollow-3"),
-                                        shop.succeed("top", "nodes")
-                                                .lines()
-                                                .map(line -> line.split(" ", 2)[0])
-                                                .toList()));
+                .untilAsserted(() ->
+                        assertEquals(
+                                List.of("NAME", "hollow-1", "hollow-2", "hollow-3"),
+                                shop.succeed("top", "nodes")
+                                        .lines()
+                                        .map(line -> line.split(" ", 2)[0])
+                                        .toList()));
     }
 }

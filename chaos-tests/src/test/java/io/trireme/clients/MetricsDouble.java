@@ -216,18 +216,13 @@ final class MetricsDouble implements AutoCloseable {
     private static Optional<String> metricValue(Share share, String metric) {
         var pod = share.pod().getMetadata();
         return share.of(metric)
-                .map(
-                        value ->
-                                """
-                                {"describedObject": {"kind": "Pod", "apiVersion": "/v1", "name": "%s", "namespace": "%s"},
-                                 "metric": {"name": "%s"}, "timestamp": "%s", "windowSeconds": 1, "value": "%s"}
-                                """
-                                        .formatted(
-                                                pod.getName(),
-                                                pod.getNamespace(),
-                                                metric,
-                                                now(),
-                                                value));
+                .map(value ->
+                        """
+                        {"describedObject": {"kind": "Pod", "apiVersion": "/v1", "name": "%s", "namespace": "%s"},
+                         "metric": {"name": "%s"}, "timestamp": "%s", "windowSeconds": 1, "value": "%s"}
+                        """
+                                .formatted(
+                                        pod.getName(), pod.getNamespace(), metric, now(), value));
     }
 
     private static Instant now() {

@@ -80,10 +80,9 @@ class NewResourceIT {
         return JSON.readTree(definition.body())
                 .at("/status/conditions")
                 .valueStream()
-                .anyMatch(
-                        condition ->
-                                condition.path("type").asString("").equals("Established")
-                                        && condition.path("status").asString("").equals("True"));
+                .anyMatch(condition ->
+                        condition.path("type").asString("").equals("Established")
+                                && condition.path("status").asString("").equals("True"));
     }
 
     private static String text(ApiResponse answer) {

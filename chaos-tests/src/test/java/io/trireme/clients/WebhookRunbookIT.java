@@ -72,12 +72,10 @@ final class WebhookRunbookIT {
 
     private static void awaitDryRun(Workspace workspace, String expected) {
         await().atMost(LIMIT)
-                .untilAsserted(
-                        () -> {
-                            var result =
-                                    workspace.shell(
-                                            "kubectl create secret generic probe --dry-run=server");
-                            assertTrue(result.out().contains(expected), result::describe);
-                        });
+                .untilAsserted(() -> {
+                    var result =
+                            workspace.shell("kubectl create secret generic probe --dry-run=server");
+                    assertTrue(result.out().contains(expected), result::describe);
+                });
     }
 }

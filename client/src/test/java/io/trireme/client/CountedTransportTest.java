@@ -31,10 +31,9 @@ final class CountedTransportTest {
 
     @Test
     void callsWithoutAnswerCount() {
-        server.intercept(
-                _ -> {
-                    throw ApiUnreachableException.withoutEffect("down", null);
-                });
+        server.intercept(_ -> {
+            throw ApiUnreachableException.withoutEffect("down", null);
+        });
 
         assertThrows(ApiUnreachableException.class, () -> maps.list("default", ListOptions.ALL));
 
@@ -43,13 +42,12 @@ final class CountedTransportTest {
 
     private void assertCounts(Map<String, Long> getsByCode) {
         assertEquals(getsByCode.size(), metrics.getCounters().size());
-        getsByCode.forEach(
-                (code, count) -> {
-                    Counter counter =
-                            metrics.counter(
-                                    "rest_client_requests_total{name=\"a-controller\",method=\"GET\",code=\"%s\"}"
-                                            .formatted(code));
-                    assertEquals(count, counter.getCount());
-                });
+        getsByCode.forEach((code, count) -> {
+            Counter counter =
+                    metrics.counter(
+                            "rest_client_requests_total{name=\"a-controller\",method=\"GET\",code=\"%s\"}"
+                                    .formatted(code));
+            assertEquals(count, counter.getCount());
+        });
     }
 }

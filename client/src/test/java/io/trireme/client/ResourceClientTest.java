@@ -42,7 +42,8 @@ final class ResourceClientTest implements ApiTransport {
         String page =
                 """
                 {"metadata": {"resourceVersion": "1", "continue": "%s"},
-                 "items": [{"metadata": {"name": "a%2$d"}}, {"metadata": {"name": "b%2$d"}}]}"""
+                 "items": [{"metadata": {"name": "a%2$d"}}, {"metadata": {"name": "b%2$d"}}]}\
+                """
                         .formatted(targets.size() == 1 ? "next" : "", targets.size());
         return new ApiResponse(200, new TreeMap<>(), page.getBytes(UTF_8));
     }

@@ -44,13 +44,12 @@ final class PodStatusWriter {
         static State of(PodInfo pod) {
             return PodStates.condition(pod.pod(), CONDITION)
                     .filter(one -> "False".equals(one.getStatus()))
-                    .map(
-                            one ->
-                                    new State(
-                                            requireNonNullElse(one.getReason(), ""),
-                                            requireNonNullElse(one.getMessage(), ""),
-                                            requireNonNullElse(one.getObservedGeneration(), 0L),
-                                            pod.nominatedNodeName()))
+                    .map(one ->
+                            new State(
+                                    requireNonNullElse(one.getReason(), ""),
+                                    requireNonNullElse(one.getMessage(), ""),
+                                    requireNonNullElse(one.getObservedGeneration(), 0L),
+                                    pod.nominatedNodeName()))
                     .orElseGet(() -> new State("", "", 0, pod.nominatedNodeName()));
         }
 

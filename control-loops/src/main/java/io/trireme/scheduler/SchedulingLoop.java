@@ -185,11 +185,10 @@ final class SchedulingLoop implements Environment {
     }
 
     void endTerm() {
-        inbox.post(
-                () -> {
-                    core.endTerm();
-                    term = null;
-                });
+        inbox.post(() -> {
+            core.endTerm();
+            term = null;
+        });
     }
 
     Evaluation evaluate(Pod pod) throws InterruptedException {

@@ -100,10 +100,9 @@ final class SchedulingTerm implements AutoCloseable {
 
     private boolean isPending(ObjectKey key) {
         return pods.find(key)
-                .filter(
-                        pod ->
-                                PodStates.node(pod).isEmpty()
-                                        && pod.getMetadata().getDeletionTimestamp() == null)
+                .filter(pod ->
+                        PodStates.node(pod).isEmpty()
+                                && pod.getMetadata().getDeletionTimestamp() == null)
                 .isPresent();
     }
 

@@ -55,22 +55,14 @@ class AdmissionPolicyStatusControllerTest {
                         List.of(Map.of("expression", "object.replicas > 1"))));
         cluster.server.add(POLICIES, policy);
         try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
-            eventually(
-                    () -> {
-                        GenericKubernetesResource checked =
-                                cluster.client
-                                        .resource(POLICIES)
-                                        .require(ObjectKey.clusterScoped("p"));
-                        assertEquals(1, checked.<Integer>get("status", "observedGeneration"));
-                        assertEquals(
-                                "spec.validations[0].expression",
-                                checked.get(
-                                        "status",
-                                        "typeChecking",
-                                        "expressionWarnings",
-                                        0,
-                                        "fieldRef"));
-                    });
+            eventually(() -> {
+                GenericKubernetesResource checked =
+                        cluster.client.resource(POLICIES).require(ObjectKey.clusterScoped("p"));
+                assertEquals(1, checked.<Integer>get("status", "observedGeneration"));
+                assertEquals(
+                        "spec.validations[0].expression",
+                        checked.get("status", "typeChecking", "expressionWarnings", 0, "fieldRef"));
+            });
         }
     }
 }

@@ -83,22 +83,20 @@ class CertificateControllersTest {
         cluster.server.add(
                 with(request("user", "kube-apiserver-client", "server auth"), "Approved", now));
         try (var _ = cluster.openManager(config)) {
-            eventually(
-                    () -> {
-                        assertEquals(
-                                "digital signature,client auth",
-                                certificate(stored("kubelet-client")));
-                        assertEquals(
-                                List.of(
-                                        "Approved Auto approving kubelet client certificate after"
-                                                + " SubjectAccessReview."),
-                                conditions(stored("kubelet-client")));
-                        assertEquals(
-                                List.of(
-                                        "Approved null",
-                                        "Failed invalid usage for client certificate: server auth"),
-                                conditions(stored("user")));
-                    });
+            eventually(() -> {
+                assertEquals(
+                        "digital signature,client auth", certificate(stored("kubelet-client")));
+                assertEquals(
+                        List.of(
+                                "Approved Auto approving kubelet client certificate after"
+                                        + " SubjectAccessReview."),
+                        conditions(stored("kubelet-client")));
+                assertEquals(
+                        List.of(
+                                "Approved null",
+                                "Failed invalid usage for client certificate: server auth"),
+                        conditions(stored("user")));
+            });
             assertEquals(null, stored("kubelet-serving").getStatus());
         }
     }
@@ -111,11 +109,8 @@ class CertificateControllersTest {
         var fresh = request("kubelet-client", "kube-apiserver-client", "client auth");
         cluster.server.add(with(fresh, "Denied", now.toString()));
         try (var _ = cluster.openManager(config)) {
-            eventually(
-                    () ->
-                            assertTrue(
-                                    cluster.find(CertificateSigningRequest.class, "user")
-                                            .isEmpty()));
+            eventually(() ->
+                    assertTrue(cluster.find(CertificateSigningRequest.class, "user").isEmpty()));
             assertEquals(1, stored("kubelet-client").getStatus().getConditions().size());
         }
     }

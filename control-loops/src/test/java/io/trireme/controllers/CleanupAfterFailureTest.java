@@ -29,7 +29,8 @@ import java.util.Optional;
 class CleanupAfterFailureTest {
     private static final String NEW_TEMPLATE =
             """
-        {"spec":{"revisionHistoryLimit":0,"template":{"metadata":{"annotations":{"v":"3"}}}}}""";
+            {"spec":{"revisionHistoryLimit":0,"template":{"metadata":{"annotations":{"v":"3"}}}}}\
+            """;
 
     private final FakeCluster cluster = new FakeCluster();
     private final Shop shop = new Shop(cluster);
@@ -76,11 +77,10 @@ class CleanupAfterFailureTest {
 
             shop.patch(Deployment.class, "web", NEW_TEMPLATE);
 
-            eventually(
-                    () ->
-                            assertEquals(
-                                    List.of(shop.onlyActiveSet()),
-                                    cluster.server.stored(ReplicaSet.class)));
+            eventually(() ->
+                    assertEquals(
+                            List.of(shop.onlyActiveSet()),
+                            cluster.server.stored(ReplicaSet.class)));
         }
     }
 

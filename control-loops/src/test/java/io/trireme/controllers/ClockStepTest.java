@@ -109,14 +109,12 @@ class ClockStepTest {
 
             step.set(DAY.negated());
 
-            eventually(
-                    () -> {
-                        assertFalse(
-                                NodeStates.ready(cluster.find(Node.class, "silent").orElseThrow()),
-                                "node");
-                        assertTrue(evicted(), "taint eviction");
-                        assertTrue(cluster.find(Pod.class, "lost").isEmpty(), "pod GC");
-                    });
+            eventually(() -> {
+                assertFalse(
+                        NodeStates.ready(cluster.find(Node.class, "silent").orElseThrow()), "node");
+                assertTrue(evicted(), "taint eviction");
+                assertTrue(cluster.find(Pod.class, "lost").isEmpty(), "pod GC");
+            });
         }
     }
 
@@ -128,13 +126,12 @@ class ClockStepTest {
 
             step.set(DAY.negated());
 
-            eventually(
-                    () -> {
-                        assertTrue(JobStates.finished(job("deadline")), "Job deadline");
-                        assertTrue(cluster.find(Job.class, "ttl").isEmpty(), "TTL");
-                        assertEquals(1, status("slow").getAvailableReplicas(), "minReadySeconds");
-                        assertTrue(timedOut(), "progress deadline");
-                    });
+            eventually(() -> {
+                assertTrue(JobStates.finished(job("deadline")), "Job deadline");
+                assertTrue(cluster.find(Job.class, "ttl").isEmpty(), "TTL");
+                assertEquals(1, status("slow").getAvailableReplicas(), "minReadySeconds");
+                assertTrue(timedOut(), "progress deadline");
+            });
         }
     }
 
@@ -203,12 +200,11 @@ class ClockStepTest {
     }
 
     private void awaitWorkloads() {
-        eventually(
-                () -> {
-                    assertEquals(1, status("slow").getReadyReplicas());
-                    assertEquals(1, status("stuck").getReadyReplicas());
-                    assertNotNull(job("deadline").getStatus().getStartTime());
-                });
+        eventually(() -> {
+            assertEquals(1, status("slow").getReadyReplicas());
+            assertEquals(1, status("stuck").getReadyReplicas());
+            assertNotNull(job("deadline").getStatus().getStartTime());
+        });
     }
 
     /** Changes that wake every controller, as the next event would. */

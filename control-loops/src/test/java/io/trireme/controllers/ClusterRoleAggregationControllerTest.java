@@ -44,11 +44,10 @@ class ClusterRoleAggregationControllerTest {
             eventually(() -> assertEquals("pods", resources()));
             assertTrue(
                     cluster.server.calls().stream()
-                            .anyMatch(
-                                    call ->
-                                            call.pathAndQuery()
-                                                    .endsWith(
-                                                            "/clusterroles/agg?fieldManager=clusterrole-aggregation-controller&force=true")));
+                            .anyMatch(call ->
+                                    call.pathAndQuery()
+                                            .endsWith(
+                                                    "/clusterroles/agg?fieldManager=clusterrole-aggregation-controller&force=true")));
         }
     }
 

@@ -55,14 +55,13 @@ class ControllerManagerTest {
     /** As during an upgrade, when the new controllers ask an old server. */
     @Test
     void kindThatAnOlderServerLacksKeepsNoOtherControllerWaiting() {
-        cluster.server.intercept(
-                call -> {
-                    if (call.pathAndQuery().contains("/resourceclaims")
-                            || call.pathAndQuery().contains("/validatingadmissionpolicies")) {
-                        throw new ApiClientException(
-                                new ApiStatus(404, "NotFound", "no such kind", Optional.empty()));
-                    }
-                });
+        cluster.server.intercept(call -> {
+            if (call.pathAndQuery().contains("/resourceclaims")
+                    || call.pathAndQuery().contains("/validatingadmissionpolicies")) {
+                throw new ApiClientException(
+                        new ApiStatus(404, "NotFound", "no such kind", Optional.empty()));
+            }
+        });
         cluster.server.add(namespace("shop"));
         cluster.server.add(deployment("web", 2, "img:1"));
         try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
@@ -82,11 +81,8 @@ class ControllerManagerTest {
 
             busy.set(false);
 
-            eventually(
-                    () ->
-                            assertTrue(
-                                    manager.leadership().leading()
-                                            && scheduler.leadership().leading()));
+            eventually(() ->
+                    assertTrue(manager.leadership().leading() && scheduler.leadership().leading()));
         }
     }
 
@@ -95,26 +91,22 @@ class ControllerManagerTest {
         rejectPods(403, new AtomicBoolean(true));
         try (var manager = cluster.openManager(ControllerManagerConfig.of("a", "PEM"));
                 var scheduler = openScheduler(manager)) {
-            eventually(
-                    () -> {
-                        for (var stall : List.of(manager.findStall(), scheduler.findStall())) {
-                            assertTrue(
-                                    stall.orElse("")
-                                            .matches(".*cannot list or watch .*pods.*not now.*"),
-                                    stall::toString);
-                        }
-                    });
+            eventually(() -> {
+                for (var stall : List.of(manager.findStall(), scheduler.findStall())) {
+                    assertTrue(
+                            stall.orElse("").matches(".*cannot list or watch .*pods.*not now.*"),
+                            stall::toString);
+                }
+            });
         }
     }
 
     private void rejectPods(int code, AtomicBoolean enabled) {
-        cluster.server.intercept(
-                call -> {
-                    if (enabled.get() && call.pathAndQuery().startsWith("/api/v1/pods?")) {
-                        throw new ApiClientException(
-                                new ApiStatus(code, "", "not now", Optional.empty()));
-                    }
-                });
+        cluster.server.intercept(call -> {
+            if (enabled.get() && call.pathAndQuery().startsWith("/api/v1/pods?")) {
+                throw new ApiClientException(new ApiStatus(code, "", "not now", Optional.empty()));
+            }
+        });
     }
 
     private Scheduler openScheduler(ControllerManager manager) {

@@ -57,13 +57,12 @@ class ControllerTermTest {
 
     @Test
     void kindThatTheServerLacksKeepsThoseWaitingThatReadIt() {
-        cluster.server.intercept(
-                call -> {
-                    if (call.pathAndQuery().contains("/configmaps")) {
-                        throw new ApiClientException(
-                                new ApiStatus(404, "NotFound", "no such kind", Optional.empty()));
-                    }
-                });
+        cluster.server.intercept(call -> {
+            if (call.pathAndQuery().contains("/configmaps")) {
+                throw new ApiClientException(
+                        new ApiStatus(404, "NotFound", "no such kind", Optional.empty()));
+            }
+        });
         var reader = controller("reader", () -> {});
         reader.caches().informer(ConfigMap.class);
         informers.start();

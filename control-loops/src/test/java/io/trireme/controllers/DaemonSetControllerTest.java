@@ -54,32 +54,25 @@ class DaemonSetControllerTest {
                                             .build());
 
             String name = failed.getMetadata().getName();
-            eventually(
-                    () -> {
-                        assertTrue(cluster.find(Pod.class, name).isEmpty());
-                        assertComplete("a", "b", "c");
-                        assertTrue(shop.messages("FailedDaemonPod").getFirst().contains(name));
-                    });
+            eventually(() -> {
+                assertTrue(cluster.find(Pod.class, name).isEmpty());
+                assertComplete("a", "b", "c");
+                assertTrue(shop.messages("FailedDaemonPod").getFirst().contains(name));
+            });
 
             shop.patch(
                     DaemonSet.class,
                     "agent",
                     "{\"spec\":{\"template\":{\"metadata\":{\"annotations\":{\"v\":\"2\"}}}}}");
 
-            eventually(
-                    () -> {
-                        assertEquals(2, cluster.server.stored(ControllerRevision.class).size());
-                        assertComplete("a", "b", "c");
-                        assertTrue(
-                                shop.pods().stream()
-                                        .allMatch(
-                                                pod ->
-                                                        "2"
-                                                                .equals(
-                                                                        pod.getMetadata()
-                                                                                .getAnnotations()
-                                                                                .get("v"))));
-                    });
+            eventually(() -> {
+                assertEquals(2, cluster.server.stored(ControllerRevision.class).size());
+                assertComplete("a", "b", "c");
+                assertTrue(
+                        shop.pods().stream()
+                                .allMatch(pod ->
+                                        "2".equals(pod.getMetadata().getAnnotations().get("v"))));
+            });
             assertEquals(7, shop.created("/api/v1/namespaces/shop/pods"), "none was made twice");
         }
     }

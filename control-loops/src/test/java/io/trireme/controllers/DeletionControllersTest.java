@@ -50,11 +50,10 @@ class DeletionControllersTest {
 
             cluster.client.resource(Deployment.class).delete("shop", "web", DeleteOptions.DEFAULT);
 
-            eventually(
-                    () -> {
-                        assertEquals(List.of(), cluster.server.stored(ReplicaSet.class));
-                        assertEquals(List.of(), shop.pods());
-                    });
+            eventually(() -> {
+                assertEquals(List.of(), cluster.server.stored(ReplicaSet.class));
+                assertEquals(List.of(), shop.pods());
+            });
         }
     }
 
@@ -66,23 +65,20 @@ class DeletionControllersTest {
         ConfigMap other = cluster.server.add(configMap("other", List.of()));
         cluster.server.add(owned(configMap("freed", List.of()), other, true));
         try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
-            eventually(
-                    () ->
-                            assertTrue(
-                                    cluster.find(ConfigMap.class, "kube-root-ca.crt").isPresent()));
+            eventually(() ->
+                    assertTrue(cluster.find(ConfigMap.class, "kube-root-ca.crt").isPresent()));
             shop.finalizeAndDelete("owner", "foregroundDeletion");
             shop.finalizeAndDelete("other", "orphan");
 
-            eventually(
-                    () -> {
-                        assertTrue(
-                                cluster.find(ConfigMap.class, "child")
-                                                .orElseThrow()
-                                                .getMetadata()
-                                                .getDeletionTimestamp()
-                                        != null);
-                        assertTrue(cluster.find(ConfigMap.class, "other").isEmpty());
-                    });
+            eventually(() -> {
+                assertTrue(
+                        cluster.find(ConfigMap.class, "child")
+                                        .orElseThrow()
+                                        .getMetadata()
+                                        .getDeletionTimestamp()
+                                != null);
+                assertTrue(cluster.find(ConfigMap.class, "other").isEmpty());
+            });
             assertEquals(
                     List.of(),
                     cluster.find(ConfigMap.class, "freed")
@@ -93,12 +89,11 @@ class DeletionControllersTest {
 
             shop.release("child");
 
-            eventually(
-                    () -> {
-                        assertTrue(cluster.find(ConfigMap.class, "child").isEmpty());
-                        assertTrue(cluster.find(ConfigMap.class, "owner").isEmpty());
-                        assertTrue(cluster.find(ConfigMap.class, "freed").isPresent());
-                    });
+            eventually(() -> {
+                assertTrue(cluster.find(ConfigMap.class, "child").isEmpty());
+                assertTrue(cluster.find(ConfigMap.class, "owner").isEmpty());
+                assertTrue(cluster.find(ConfigMap.class, "freed").isPresent());
+            });
         }
     }
 
@@ -111,11 +106,10 @@ class DeletionControllersTest {
         try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
             shop.finalizeAndDelete("first", "foregroundDeletion");
 
-            eventually(
-                    () -> {
-                        assertTrue(cluster.find(ConfigMap.class, "first").isEmpty());
-                        assertTrue(cluster.find(ConfigMap.class, "second").isEmpty());
-                    });
+            eventually(() -> {
+                assertTrue(cluster.find(ConfigMap.class, "first").isEmpty());
+                assertTrue(cluster.find(ConfigMap.class, "second").isEmpty());
+            });
         }
     }
 
@@ -136,22 +130,18 @@ class DeletionControllersTest {
                     .resource(ConfigMap.class)
                     .create(owned(configMap("child", List.of()), owner, false));
 
-            eventually(
-                    () -> {
-                        assertTrue(cluster.find(ConfigMap.class, "child").isEmpty());
-                        assertEquals(
-                                List.of(
-                                        "ownerRef [v1/ConfigMap, namespace: shop, name: owner, uid: "
-                                                + owner.getMetadata().getUid()
-                                                + "] does not exist in namespace \"shop\""),
-                                cluster.server.stored(Event.class).stream()
-                                        .filter(
-                                                one ->
-                                                        one.getReason()
-                                                                .equals("OwnerRefInvalidNamespace"))
-                                        .map(Event::getMessage)
-                                        .toList());
-                    });
+            eventually(() -> {
+                assertTrue(cluster.find(ConfigMap.class, "child").isEmpty());
+                assertEquals(
+                        List.of(
+                                "ownerRef [v1/ConfigMap, namespace: shop, name: owner, uid: "
+                                        + owner.getMetadata().getUid()
+                                        + "] does not exist in namespace \"shop\""),
+                        cluster.server.stored(Event.class).stream()
+                                .filter(one -> one.getReason().equals("OwnerRefInvalidNamespace"))
+                                .map(Event::getMessage)
+                                .toList());
+            });
         }
     }
 
@@ -162,30 +152,26 @@ class DeletionControllersTest {
         cluster.server.add(deployment("web", 2, "img:1"));
         cluster.server.add(configMap("held", List.of("example.com/hold")));
         try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
-            eventually(
-                    () -> {
-                        shop.assertComplete("web", 2);
-                        assertTrue(cluster.find(ServiceAccount.class, "default").isPresent());
-                        assertEquals(
-                                Map.of("ca.crt", "PEM"),
-                                cluster.find(ConfigMap.class, "kube-root-ca.crt")
-                                        .orElseThrow()
-                                        .getData());
-                    });
+            eventually(() -> {
+                shop.assertComplete("web", 2);
+                assertTrue(cluster.find(ServiceAccount.class, "default").isPresent());
+                assertEquals(
+                        Map.of("ca.crt", "PEM"),
+                        cluster.find(ConfigMap.class, "kube-root-ca.crt").orElseThrow().getData());
+            });
 
             shop.deleteNamespace("shop");
 
-            eventually(
-                    () -> {
-                        assertEquals(List.of(), shop.pods());
-                        assertEquals(List.of(), cluster.server.stored(Deployment.class));
-                        assertEquals(
-                                "Some content in the namespace has finalizers remaining: example.com/hold in 1 resource instances",
-                                shop.namespaceCondition("NamespaceFinalizersRemaining"));
-                        assertEquals(
-                                "Some resources are remaining: configmaps. has 1 resource instances",
-                                shop.namespaceCondition("NamespaceContentRemaining"));
-                    });
+            eventually(() -> {
+                assertEquals(List.of(), shop.pods());
+                assertEquals(List.of(), cluster.server.stored(Deployment.class));
+                assertEquals(
+                        "Some content in the namespace has finalizers remaining: example.com/hold in 1 resource instances",
+                        shop.namespaceCondition("NamespaceFinalizersRemaining"));
+                assertEquals(
+                        "Some resources are remaining: configmaps. has 1 resource instances",
+                        shop.namespaceCondition("NamespaceContentRemaining"));
+            });
             shop.release("held");
 
             eventually(() -> assertTrue(cluster.find(Namespace.class, "shop").isEmpty()));
@@ -228,15 +214,14 @@ class DeletionControllersTest {
 
             // Only a change of what holds it causes another pass.
             var changes = new AtomicInteger();
-            eventually(
-                    () -> {
-                        shop.patch(
-                                ConfigMap.class,
-                                "held",
-                                "{\"metadata\":{\"finalizers\":[\"example.com/hold-%d\"]}}"
-                                        .formatted(changes.incrementAndGet()));
-                        assertEquals(List.of("pods", "configmaps"), listedInTheLastPass());
-                    });
+            eventually(() -> {
+                shop.patch(
+                        ConfigMap.class,
+                        "held",
+                        "{\"metadata\":{\"finalizers\":[\"example.com/hold-%d\"]}}"
+                                .formatted(changes.incrementAndGet()));
+                assertEquals(List.of("pods", "configmaps"), listedInTheLastPass());
+            });
 
             shop.release("held");
             eventually(() -> assertTrue(cluster.find(Namespace.class, "shop").isEmpty()));
@@ -264,11 +249,10 @@ class DeletionControllersTest {
         cluster.server.add(configMap("held", List.of("example.com/nobody")));
         try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
             shop.deleteNamespace("shop");
-            eventually(
-                    () ->
-                            assertTrue(
-                                    shop.namespaceCondition("NamespaceContentRemaining")
-                                            .contains("configmaps")));
+            eventually(() ->
+                    assertTrue(
+                            shop.namespaceCondition("NamespaceContentRemaining")
+                                    .contains("configmaps")));
         }
 
         try (var next = cluster.openManager(ControllerManagerConfig.of("b", "PEM"))) {
@@ -300,14 +284,11 @@ class DeletionControllersTest {
         }
         try (var collector = new RunningCollector(cluster, System::nanoTime)) {
             shop.finalizeAndDelete("owner", "foregroundDeletion");
-            eventually(
-                    () ->
-                            assertTrue(
-                                    cluster.server.stored(ConfigMap.class).stream()
-                                            .allMatch(
-                                                    one ->
-                                                            one.getMetadata().getDeletionTimestamp()
-                                                                    != null)));
+            eventually(() ->
+                    assertTrue(
+                            cluster.server.stored(ConfigMap.class).stream()
+                                    .allMatch(one ->
+                                            one.getMetadata().getDeletionTimestamp() != null)));
             var adds =
                     collector
                             .metrics

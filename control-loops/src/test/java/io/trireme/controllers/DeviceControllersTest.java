@@ -109,15 +109,11 @@ class DeviceControllersTest {
             throws InterruptedException {
         String name = "p".repeat(53) + ".long";
         Pod pod = addPod(name, FROM_TEMPLATE);
-        eventually(
-                () ->
-                        assertTrue(
-                                cluster.server.stored(Event.class).stream()
-                                        .anyMatch(
-                                                event ->
-                                                        event.getMessage()
-                                                                .contains(
-                                                                        "template \"t\" not found"))));
+        eventually(() ->
+                assertTrue(
+                        cluster.server.stored(Event.class).stream()
+                                .anyMatch(event ->
+                                        event.getMessage().contains("template \"t\" not found"))));
 
         addTemplate();
 
@@ -171,12 +167,10 @@ class DeviceControllersTest {
         cluster.server.add(claim("c", ONE_GPU));
         Pod pod = addPod("p", SHARED);
 
-        eventually(
-                () ->
-                        assertTrue(
-                                cluster.server.calls().stream()
-                                        .anyMatch(
-                                                call -> call.pathAndQuery().endsWith("/pods/p"))));
+        eventually(() ->
+                assertTrue(
+                        cluster.server.calls().stream()
+                                .anyMatch(call -> call.pathAndQuery().endsWith("/pods/p"))));
         cluster.awaitNoWrites();
 
         assertTrue(storedClaims().getFirst().reservedFor(pod));
@@ -246,24 +240,23 @@ class DeviceControllersTest {
     private void loseClaimWrites() {
         var random = new Random(1);
         var late = new ConcurrentLinkedQueue<ApiCall>();
-        cluster.server.intercept(
-                call -> {
-                    if (call.readOnly()
-                            || !call.pathAndQuery().contains("/resourceclaims")
-                            || call.headers().containsKey("late")) {
-                        return;
-                    }
-                    boolean lost = random.nextInt(3) == 0;
-                    if (lost) {
-                        late.add(call.withHeader("late", "true"));
-                    }
-                    if (random.nextBoolean()) {
-                        Optional.ofNullable(late.poll()).ifPresent(this::deliver);
-                    }
-                    if (lost) {
-                        throw ApiUnreachableException.outcomeUnknown("timeout", new IOException());
-                    }
-                });
+        cluster.server.intercept(call -> {
+            if (call.readOnly()
+                    || !call.pathAndQuery().contains("/resourceclaims")
+                    || call.headers().containsKey("late")) {
+                return;
+            }
+            boolean lost = random.nextInt(3) == 0;
+            if (lost) {
+                late.add(call.withHeader("late", "true"));
+            }
+            if (random.nextBoolean()) {
+                Optional.ofNullable(late.poll()).ifPresent(this::deliver);
+            }
+            if (lost) {
+                throw ApiUnreachableException.outcomeUnknown("timeout", new IOException());
+            }
+        });
     }
 
     private void deliver(ApiCall call) {

@@ -58,11 +58,10 @@ class DisruptionControllerTest {
 
             eventually(() -> assertStatus("pdb", 3, 2, 2, 0));
             cluster.client.resource(Pod.class).delete("shop", victim, DeleteOptions.DEFAULT);
-            eventually(
-                    () -> {
-                        assertStatus("pdb", 3, 2, 3, 1);
-                        assertEquals(Map.of(), status("pdb").getDisruptedPods());
-                    });
+            eventually(() -> {
+                assertStatus("pdb", 3, 2, 3, 1);
+                assertEquals(Map.of(), status("pdb").getDisruptedPods());
+            });
         }
     }
 
@@ -138,16 +137,14 @@ class DisruptionControllerTest {
                         .build());
         cluster.server.add(budget("pdb", "odd", null, new IntOrString(1)));
         try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
-            eventually(
-                    () ->
-                            assertEquals(
-                                    "no matches for kind \"Oddity\" in version \"example.com/v1\"",
-                                    status("pdb").getConditions().getFirst().getMessage()));
-            eventually(
-                    () ->
-                            assertTrue(
-                                    shop.messages("CalculateExpectedPodCountFailed").stream()
-                                            .anyMatch(one -> one.endsWith("\"example.com/v1\""))));
+            eventually(() ->
+                    assertEquals(
+                            "no matches for kind \"Oddity\" in version \"example.com/v1\"",
+                            status("pdb").getConditions().getFirst().getMessage()));
+            eventually(() ->
+                    assertTrue(
+                            shop.messages("CalculateExpectedPodCountFailed").stream()
+                                    .anyMatch(one -> one.endsWith("\"example.com/v1\""))));
             // By the time that a later budget has its status, a loop would have written often.
             cluster.server.add(budget("later", "none", new IntOrString(1), null));
             eventually(() -> assertStatus("later", 0, 1, 0, 0));
@@ -172,11 +169,10 @@ class DisruptionControllerTest {
         try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
             eventually(
                     () -> assertTrue(shop.messages("NoPods").contains("No matching pods found")));
-            eventually(
-                    () ->
-                            assertTrue(
-                                    shop.messages("UnmanagedPods").stream()
-                                            .anyMatch(one -> one.contains("{app: web,}"))));
+            eventually(() ->
+                    assertTrue(
+                            shop.messages("UnmanagedPods").stream()
+                                    .anyMatch(one -> one.contains("{app: web,}"))));
         }
     }
 

@@ -62,14 +62,13 @@ class FailureReportsTest {
             assertEquals(
                     List.of("Progressing False ReplicaSetCreateError " + message),
                     web().getStatus().getConditions().stream()
-                            .map(
-                                    one ->
-                                            String.join(
-                                                    " ",
-                                                    one.getType(),
-                                                    one.getStatus(),
-                                                    one.getReason(),
-                                                    one.getMessage()))
+                            .map(one ->
+                                    String.join(
+                                            " ",
+                                            one.getType(),
+                                            one.getStatus(),
+                                            one.getReason(),
+                                            one.getMessage()))
                             .toList());
 
             cluster.server.clearInterceptors();
@@ -122,13 +121,10 @@ class FailureReportsTest {
 
             cluster.server.clearInterceptors();
 
-            eventually(
-                    () ->
-                            assertEquals(
-                                    List.of(),
-                                    cluster.find(Endpoints.class, "web")
-                                            .orElseThrow()
-                                            .getSubsets()));
+            eventually(() ->
+                    assertEquals(
+                            List.of(),
+                            cluster.find(Endpoints.class, "web").orElseThrow().getSubsets()));
         }
     }
 
@@ -156,11 +152,10 @@ class FailureReportsTest {
         cluster.server.add(configMap("kept", List.of()));
         shop.deleteNamespace("shop");
         try (var _ = openManager()) {
-            eventually(
-                    () ->
-                            assertEquals(
-                                    "Failed to delete all resource types, 1 remaining: configmaps.: not today",
-                                    shop.namespaceCondition("NamespaceDeletionContentFailure")));
+            eventually(() ->
+                    assertEquals(
+                            "Failed to delete all resource types, 1 remaining: configmaps.: not today",
+                            shop.namespaceCondition("NamespaceDeletionContentFailure")));
             assertEquals(List.of("kubernetes"), namespaceFinalizers());
 
             cluster.server.clearInterceptors();
@@ -176,11 +171,10 @@ class FailureReportsTest {
         cluster.server.add(configMap("known", List.of()));
         shop.deleteNamespace("shop");
         try (var _ = openManager()) {
-            eventually(
-                    () ->
-                            assertEquals(
-                                    "Discovery failed for some groups, 1 failing: example.com/v1",
-                                    shop.namespaceCondition("NamespaceDeletionDiscoveryFailure")));
+            eventually(() ->
+                    assertEquals(
+                            "Discovery failed for some groups, 1 failing: example.com/v1",
+                            shop.namespaceCondition("NamespaceDeletionDiscoveryFailure")));
             assertEquals(Optional.empty(), cluster.find(ConfigMap.class, "known"));
             assertEquals(List.of("kubernetes"), namespaceFinalizers());
 

@@ -162,11 +162,10 @@ final class FakeCluster implements AutoCloseable {
         var last = new AtomicLong(-1);
         await().pollInterval(Duration.ofMillis(300))
                 .atMost(Duration.ofSeconds(30))
-                .until(
-                        () -> {
-                            long revision = server.revision();
-                            return last.getAndSet(revision) == revision;
-                        });
+                .until(() -> {
+                    long revision = server.revision();
+                    return last.getAndSet(revision) == revision;
+                });
     }
 
     private Optional<Duration> run(ObjectKey key) throws InterruptedException {
@@ -201,15 +200,14 @@ final class FakeCluster implements AutoCloseable {
     /** The node that a daemon's pod asks for. */
     private static String nodeFor(Pod pod) {
         return NodeSelectors.affinity(pod.getSpec())
-                .map(
-                        affinity ->
-                                affinity.getRequiredDuringSchedulingIgnoredDuringExecution()
-                                        .getNodeSelectorTerms()
-                                        .getFirst()
-                                        .getMatchFields()
-                                        .getFirst()
-                                        .getValues()
-                                        .getFirst())
+                .map(affinity ->
+                        affinity.getRequiredDuringSchedulingIgnoredDuringExecution()
+                                .getNodeSelectorTerms()
+                                .getFirst()
+                                .getMatchFields()
+                                .getFirst()
+                                .getValues()
+                                .getFirst())
                 .orElse(NODE);
     }
 

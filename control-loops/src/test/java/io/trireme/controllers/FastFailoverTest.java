@@ -313,11 +313,10 @@ final class FastFailoverTest {
     private void awaitCaches() {
         await().pollInterval(Duration.ofMillis(1))
                 .atMost(Duration.ofSeconds(60))
-                .until(
-                        () ->
-                                isCurrent(caches.nodes(), Node.class)
-                                        && isCurrent(caches.nodeLeases(), Lease.class)
-                                        && isCurrent(caches.pods(), Pod.class));
+                .until(() ->
+                        isCurrent(caches.nodes(), Node.class)
+                                && isCurrent(caches.nodeLeases(), Lease.class)
+                                && isCurrent(caches.pods(), Pod.class));
     }
 
     private <T extends HasMetadata> boolean isCurrent(Informer<T> cache, Class<T> type) {

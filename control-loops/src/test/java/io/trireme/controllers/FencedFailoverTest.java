@@ -782,16 +782,13 @@ final class FencedFailoverTest {
     private void awaitCaches() {
         await().pollInterval(Duration.ofMillis(1))
                 .atMost(Duration.ofMinutes(1))
-                .until(
-                        () ->
-                                caches.nodes().list().equals(server.stored(Node.class))
-                                        && caches.nodeLeases()
-                                                .list()
-                                                .equals(server.stored(Lease.class))
-                                        && caches.pods().list().equals(server.stored(Pod.class))
-                                        && attachments
-                                                .list()
-                                                .equals(server.stored(VolumeAttachment.class)));
+                .until(() ->
+                        caches.nodes().list().equals(server.stored(Node.class))
+                                && caches.nodeLeases().list().equals(server.stored(Lease.class))
+                                && caches.pods().list().equals(server.stored(Pod.class))
+                                && attachments
+                                        .list()
+                                        .equals(server.stored(VolumeAttachment.class)));
     }
 
     private Node node() {

@@ -97,13 +97,12 @@ class HashCollisionsTest {
         }
         shop.refuse("PUT", "/daemonsets/agent/status");
         try (var _ = openManager()) {
-            eventually(
-                    () ->
-                            assertTrue(
-                                    shop.calls(
-                                                    "PUT",
-                                                    "/apis/apps/v1/namespaces/shop/daemonsets/agent/status")
-                                            > 1));
+            eventually(() ->
+                    assertTrue(
+                            shop.calls(
+                                            "PUT",
+                                            "/apis/apps/v1/namespaces/shop/daemonsets/agent/status")
+                                    > 1));
             cluster.server.clearInterceptors();
 
             eventually(() -> assertEquals(1, agent().getStatus().getNumberAvailable()));
@@ -159,14 +158,13 @@ class HashCollisionsTest {
     /** As when a write whose answer was lost is applied just before its repetition. */
     private void makeFirstCreationComeTwice(String collection, Class<? extends HasMetadata> type) {
         var done = new AtomicBoolean();
-        cluster.server.intercept(
-                call -> {
-                    if (call.method().equals("POST")
-                            && call.pathAndQuery().endsWith(collection)
-                            && !done.getAndSet(true)) {
-                        cluster.server.add(ObjectCodec.read(call.body(), type));
-                    }
-                });
+        cluster.server.intercept(call -> {
+            if (call.method().equals("POST")
+                    && call.pathAndQuery().endsWith(collection)
+                    && !done.getAndSet(true)) {
+                cluster.server.add(ObjectCodec.read(call.body(), type));
+            }
+        });
     }
 
     private DaemonSet agent() {

@@ -71,17 +71,15 @@ class HorizontalPodAutoscalerControllerTest {
 
             // Three times the target; pods without metrics then change nothing.
             eventually(() -> shop.assertComplete("web", 3));
-            eventually(
-                    () ->
-                            assertEquals(
-                                    List.of("New size: 3; reason: memory resource above target"),
-                                    shop.messages("SuccessfulRescale")));
-            eventually(
-                    () ->
-                            assertEquals(
-                                    "AbleToScale=ReadyForNewScale ScalingActive=ValidMetricFound"
-                                            + " ScalingLimited=DesiredWithinRange",
-                                    conditions("web")));
+            eventually(() ->
+                    assertEquals(
+                            List.of("New size: 3; reason: memory resource above target"),
+                            shop.messages("SuccessfulRescale")));
+            eventually(() ->
+                    assertEquals(
+                            "AbleToScale=ReadyForNewScale ScalingActive=ValidMetricFound"
+                                    + " ScalingLimited=DesiredWithinRange",
+                            conditions("web")));
             assertEquals(
                     3, cluster.find(Deployment.class, "web").orElseThrow().getSpec().getReplicas());
         }
@@ -95,19 +93,16 @@ class HorizontalPodAutoscalerControllerTest {
             eventually(() -> shop.assertComplete("web", 1));
             cluster.server.add(autoscaler("web"));
             cluster.server.add(autoscaler("nobody"));
-            eventually(
-                    () ->
-                            assertEquals(
-                                    "AbleToScale=SucceededGetScale"
-                                            + " ScalingActive=FailedGetResourceMetric",
-                                    conditions("web")));
+            eventually(() ->
+                    assertEquals(
+                            "AbleToScale=SucceededGetScale"
+                                    + " ScalingActive=FailedGetResourceMetric",
+                            conditions("web")));
             eventually(() -> assertEquals("AbleToScale=FailedGetScale", conditions("nobody")));
-            eventually(
-                    () ->
-                            assertTrue(
-                                    shop.messages("FailedComputeMetricsReplicas").stream()
-                                            .anyMatch(
-                                                    one -> one.startsWith("invalid metrics (1"))));
+            eventually(() ->
+                    assertTrue(
+                            shop.messages("FailedComputeMetricsReplicas").stream()
+                                    .anyMatch(one -> one.startsWith("invalid metrics (1"))));
             // It goes on looking, once in a period, and has nothing new to write.
             long looks = scaleReads("web");
             eventually(() -> assertTrue(scaleReads("web") > looks + 3));
@@ -202,10 +197,9 @@ class HorizontalPodAutoscalerControllerTest {
     private long statusWrites(String name) {
         return cluster.server.calls().stream()
                 .filter(call -> call.method().equals("PUT"))
-                .filter(
-                        call ->
-                                call.pathAndQuery()
-                                        .endsWith("/horizontalpodautoscalers/" + name + "/status"))
+                .filter(call ->
+                        call.pathAndQuery()
+                                .endsWith("/horizontalpodautoscalers/" + name + "/status"))
                 .count();
     }
 

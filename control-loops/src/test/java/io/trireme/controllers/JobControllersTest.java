@@ -51,10 +51,8 @@ class JobControllersTest {
     void manyPodsCompleteAJobWithAtMostFourWritesEach() {
         cluster.server.add(job("sums", 300, 100, 0));
         try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
-            eventually(
-                    () ->
-                            assertEquals(
-                                    List.of("SuccessCriteriaMet", "Complete"), conditions("sums")));
+            eventually(() ->
+                    assertEquals(List.of("SuccessCriteriaMet", "Complete"), conditions("sums")));
 
             assertEquals(300, find("sums").getStatus().getSucceeded());
             assertEquals(300, shop.created("/api/v1/namespaces/shop/pods"));
@@ -66,14 +64,13 @@ class JobControllersTest {
     void aJobFailsAndSaysWhy() {
         cluster.server.add(job("sums", 1, 1, 3));
         try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
-            eventually(
-                    () -> {
-                        assertEquals(List.of("FailureTarget", "Failed"), conditions("sums"));
-                        assertEquals(1, find("sums").getStatus().getFailed());
-                        assertEquals(
-                                List.of("Job has reached the specified backoff limit"),
-                                shop.messages("BackoffLimitExceeded"));
-                    });
+            eventually(() -> {
+                assertEquals(List.of("FailureTarget", "Failed"), conditions("sums"));
+                assertEquals(1, find("sums").getStatus().getFailed());
+                assertEquals(
+                        List.of("Job has reached the specified backoff limit"),
+                        shop.messages("BackoffLimitExceeded"));
+            });
         }
     }
 
@@ -94,14 +91,12 @@ class JobControllersTest {
     @Test
     void aCronJobStartsWhatItMissedOnceAlthoughItsStartIsCutShort() {
         var cut = new AtomicBoolean();
-        cluster.server.intercept(
-                call -> {
-                    if (call.pathAndQuery().endsWith("/cronjobs/nightly/status")
-                            && !cut.getAndSet(true)) {
-                        throw new ApiClientException(
-                                new ApiStatus(503, "ServiceUnavailable", "cut", Optional.empty()));
-                    }
-                });
+        cluster.server.intercept(call -> {
+            if (call.pathAndQuery().endsWith("/cronjobs/nightly/status") && !cut.getAndSet(true)) {
+                throw new ApiClientException(
+                        new ApiStatus(503, "ServiceUnavailable", "cut", Optional.empty()));
+            }
+        });
         String aMinuteAgo = Timestamps.format(Instant.now().minusSeconds(61));
         cluster.server.add(
                 new CronJobBuilder()
@@ -121,21 +116,19 @@ class JobControllersTest {
                         .endStatus()
                         .build());
         try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
-            eventually(
-                    () -> {
-                        var status =
-                                cluster.find(CronJob.class, "nightly").orElseThrow().getStatus();
-                        assertNotNull(status.getLastSuccessfulTime());
-                        assertEquals(List.of(), status.getActive());
-                        assertTrue(
-                                shop.messages("SawCompletedJob").stream()
-                                        .allMatch(one -> one.endsWith(", condition: Complete")));
-                        assertFalse(shop.messages("SawCompletedJob").isEmpty());
-                        assertTrue(cut.get());
-                        assertEquals(
-                                cluster.server.stored(Job.class).size(),
-                                shop.created("/apis/batch/v1/namespaces/shop/jobs"));
-                    });
+            eventually(() -> {
+                var status = cluster.find(CronJob.class, "nightly").orElseThrow().getStatus();
+                assertNotNull(status.getLastSuccessfulTime());
+                assertEquals(List.of(), status.getActive());
+                assertTrue(
+                        shop.messages("SawCompletedJob").stream()
+                                .allMatch(one -> one.endsWith(", condition: Complete")));
+                assertFalse(shop.messages("SawCompletedJob").isEmpty());
+                assertTrue(cut.get());
+                assertEquals(
+                        cluster.server.stored(Job.class).size(),
+                        shop.created("/apis/batch/v1/namespaces/shop/jobs"));
+            });
         }
     }
 
@@ -145,12 +138,11 @@ class JobControllersTest {
         job.getSpec().setTtlSecondsAfterFinished(0);
         cluster.server.add(job);
         try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
-            eventually(
-                    () -> {
-                        assertEquals(List.of("Job completed"), shop.messages("Completed"));
-                        assertTrue(cluster.find(Job.class, "sums").isEmpty());
-                        assertEquals(List.of(), shop.pods());
-                    });
+            eventually(() -> {
+                assertEquals(List.of("Job completed"), shop.messages("Completed"));
+                assertTrue(cluster.find(Job.class, "sums").isEmpty());
+                assertEquals(List.of(), shop.pods());
+            });
         }
     }
 

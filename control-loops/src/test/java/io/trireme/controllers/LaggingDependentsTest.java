@@ -116,12 +116,11 @@ class LaggingDependentsTest {
     }
 
     private void stopWidgetWatch() {
-        cluster.server.intercept(
-                call -> {
-                    if (call.pathAndQuery().startsWith(WIDGETS + "widgets?")) {
-                        throw ApiUnreachableException.withoutEffect("no watch", null);
-                    }
-                });
+        cluster.server.intercept(call -> {
+            if (call.pathAndQuery().startsWith(WIDGETS + "widgets?")) {
+                throw ApiUnreachableException.withoutEffect("no watch", null);
+            }
+        });
         cluster.server.breakWatches();
     }
 

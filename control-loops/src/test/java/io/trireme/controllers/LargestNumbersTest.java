@@ -34,9 +34,10 @@ class LargestNumbersTest {
     private static final int QUOTA = 5;
     private static final String TEMPLATE =
             """
-        'selector':{'matchLabels':{'app':'big'}},
-        'template':{'metadata':{'labels':{'app':'big'}},'spec':{'restartPolicy':'Never',
-          'terminationGracePeriodSeconds':LONG,'containers':[{'name':'c','image':'img'}]}}""";
+            'selector':{'matchLabels':{'app':'big'}},
+            'template':{'metadata':{'labels':{'app':'big'}},'spec':{'restartPolicy':'Never',
+              'terminationGracePeriodSeconds':LONG,'containers':[{'name':'c','image':'img'}]}}\
+            """;
 
     private final FakeCluster cluster = new FakeCluster();
     private final Shop shop = new Shop(cluster);
@@ -69,29 +70,23 @@ Job         | 'parallelism':INT,'completions':INT,'completionMode':'Indexed','ba
         cluster.server.add(workload(kind, spec));
 
         try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
-            eventually(
-                    () -> {
-                        assertEquals(QUOTA, shop.pods().stream().filter(PodStates::ready).count());
-                        assertTrue(
-                                shop.messages("FailedCreate")
-                                        .getFirst()
-                                        .endsWith("exceeded quota"));
-                    });
+            eventually(() -> {
+                assertEquals(QUOTA, shop.pods().stream().filter(PodStates::ready).count());
+                assertTrue(shop.messages("FailedCreate").getFirst().endsWith("exceeded quota"));
+            });
         }
     }
 
     private void rejectPodsBeyondTheQuota() {
         var admitted = new AtomicInteger();
-        cluster.server.intercept(
-                call -> {
-                    if (call.method().equals("POST")
-                            && call.pathAndQuery().endsWith("/pods")
-                            && admitted.incrementAndGet() > QUOTA) {
-                        throw new ApiClientException(
-                                new ApiStatus(
-                                        403, "Forbidden", "exceeded quota", Optional.empty()));
-                    }
-                });
+        cluster.server.intercept(call -> {
+            if (call.method().equals("POST")
+                    && call.pathAndQuery().endsWith("/pods")
+                    && admitted.incrementAndGet() > QUOTA) {
+                throw new ApiClientException(
+                        new ApiStatus(403, "Forbidden", "exceeded quota", Optional.empty()));
+            }
+        });
     }
 
     private static HasMetadata workload(String kind, String spec) {

@@ -121,12 +121,11 @@ Service     | endpointslices      | /addressType
         String reason = kind.equals("Service") ? "FailedToUpdateEndpointSlices" : "FailedCreate";
 
         try (var _ = openManager()) {
-            eventually(
-                    () ->
-                            assertTrue(
-                                    shop.messages(reason)
-                                            .getFirst()
-                                            .contains("an admission webhook or policy changed")));
+            eventually(() ->
+                    assertTrue(
+                            shop.messages(reason)
+                                    .getFirst()
+                                    .contains("an admission webhook or policy changed")));
             cluster.awaitNoWrites();
 
             List<ApiCall> calls = cluster.server.calls();
@@ -134,11 +133,9 @@ Service     | endpointslices      | /addressType
             assertTrue(calls.stream().filter(call -> isCreation(call, resource)).count() <= 2);
             assertTrue(
                     calls.stream()
-                            .anyMatch(
-                                    call ->
-                                            call.method().equals("DELETE")
-                                                    && call.pathAndQuery()
-                                                            .contains("/" + resource + "/")));
+                            .anyMatch(call ->
+                                    call.method().equals("DELETE")
+                                            && call.pathAndQuery().contains("/" + resource + "/")));
         }
     }
 
@@ -173,25 +170,20 @@ Service     | endpointslices      | /addressType
     }
 
     private void awaitAddresses(int count) {
-        eventually(
-                () -> {
-                    assertEquals(
-                            count,
-                            cluster.server
-                                    .stored(EndpointSlice.class)
-                                    .getFirst()
-                                    .getEndpoints()
-                                    .size());
-                    assertEquals(
-                            count,
-                            cluster.server
-                                    .stored(Endpoints.class)
-                                    .getFirst()
-                                    .getSubsets()
-                                    .getFirst()
-                                    .getAddresses()
-                                    .size());
-                });
+        eventually(() -> {
+            assertEquals(
+                    count,
+                    cluster.server.stored(EndpointSlice.class).getFirst().getEndpoints().size());
+            assertEquals(
+                    count,
+                    cluster.server
+                            .stored(Endpoints.class)
+                            .getFirst()
+                            .getSubsets()
+                            .getFirst()
+                            .getAddresses()
+                            .size());
+        });
     }
 
     private static boolean isCreation(ApiCall call, String resource) {
@@ -201,12 +193,11 @@ Service     | endpointslices      | /addressType
 
     private void mutate(Predicate<ApiCall> calls, String field, Supplier<String> value) {
         JsonPointer pointer = JsonPointer.compile(field);
-        cluster.mutators.add(
-                (call, body) -> {
-                    if (calls.test(call)) {
-                        ((ObjectNode) body.at(pointer.head()))
-                                .put(pointer.last().getMatchingProperty(), value.get());
-                    }
-                });
+        cluster.mutators.add((call, body) -> {
+            if (calls.test(call)) {
+                ((ObjectNode) body.at(pointer.head()))
+                        .put(pointer.last().getMatchingProperty(), value.get());
+            }
+        });
     }
 }

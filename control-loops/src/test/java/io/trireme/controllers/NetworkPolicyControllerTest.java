@@ -101,19 +101,14 @@ final class NetworkPolicyControllerTest {
                         + String.join(",", Collections.nCopies(TrafficPolicy.TERMS_MAX + 1, "{}"))
                         + "]");
 
-        eventually(
-                () ->
-                        assertEquals(
-                                List.of("PolicyTooLarge"),
-                                cluster.server.stored(Event.class).stream()
-                                        .filter(
-                                                event ->
-                                                        "NetworkPolicy"
-                                                                .equals(
-                                                                        event.getInvolvedObject()
-                                                                                .getKind()))
-                                        .map(Event::getReason)
-                                        .toList()));
+        eventually(() ->
+                assertEquals(
+                        List.of("PolicyTooLarge"),
+                        cluster.server.stored(Event.class).stream()
+                                .filter(event ->
+                                        "NetworkPolicy".equals(event.getInvolvedObject().getKind()))
+                                .map(Event::getReason)
+                                .toList()));
     }
 
     private static Map<String, Object> label(String key, String value) {
@@ -140,7 +135,8 @@ final class NetworkPolicyControllerTest {
                         """
                         {`metadata`:{`namespace`:`%s`,`name`:`%s`,`labels`:{`app`:`client`}},
                          `spec`:{%s`containers`:[{`name`:`c`,`ports`:[{`name`:`web`,`containerPort`:8080}]}]},
-                         `status`:{`phase`:`Running`,`podIPs`:[{`ip`:`%s`}]}}"""
+                         `status`:{`phase`:`Running`,`podIPs`:[{`ip`:`%s`}]}}\
+                        """
                                 .formatted(namespace, name, spec, address)));
     }
 

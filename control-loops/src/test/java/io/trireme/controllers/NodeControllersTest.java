@@ -54,44 +54,36 @@ class NodeControllersTest {
                                         Duration.ofSeconds(1), Duration.ofSeconds(1), 100));
         try (var _ = cluster.openManager(config)) {
             // The other node goes on living, else everything would seem down.
-            eventually(
-                    () -> {
-                        shop.beat("alive");
-                        Node dead = cluster.find(Node.class, "dead").orElseThrow();
-                        assertEquals(
-                                List.of(
-                                        "node.kubernetes.io/unreachable:NoSchedule",
-                                        "node.kubernetes.io/unreachable:NoExecute"),
-                                dead.getSpec().getTaints().stream()
-                                        .map(taint -> taint.getKey() + ":" + taint.getEffect())
-                                        .toList());
-                        assertEquals(
-                                "Kubelet stopped posting node status.",
-                                dead.getStatus().getConditions().getFirst().getMessage());
-                    });
-            eventually(
-                    () -> {
-                        shop.beat("alive");
-                        Pod leaving = cluster.find(Pod.class, "short").orElseThrow();
-                        assertTrue(PodStates.terminating(leaving));
-                        assertEquals(
-                                "DeletionByTaintManager",
-                                PodStates.condition(leaving, "DisruptionTarget")
-                                        .orElseThrow()
-                                        .getReason());
-                    });
+            eventually(() -> {
+                shop.beat("alive");
+                Node dead = cluster.find(Node.class, "dead").orElseThrow();
+                assertEquals(
+                        List.of(
+                                "node.kubernetes.io/unreachable:NoSchedule",
+                                "node.kubernetes.io/unreachable:NoExecute"),
+                        dead.getSpec().getTaints().stream()
+                                .map(taint -> taint.getKey() + ":" + taint.getEffect())
+                                .toList());
+                assertEquals(
+                        "Kubelet stopped posting node status.",
+                        dead.getStatus().getConditions().getFirst().getMessage());
+            });
+            eventually(() -> {
+                shop.beat("alive");
+                Pod leaving = cluster.find(Pod.class, "short").orElseThrow();
+                assertTrue(PodStates.terminating(leaving));
+                assertEquals(
+                        "DeletionByTaintManager",
+                        PodStates.condition(leaving, "DisruptionTarget").orElseThrow().getReason());
+            });
             Pod staying = cluster.find(Pod.class, "long").orElseThrow();
             assertTrue(!PodStates.terminating(staying) && !PodStates.ready(staying));
-            eventually(
-                    () -> {
-                        shop.beat("alive");
-                        assertEquals(
-                                List.of(),
-                                cluster.find(Node.class, "alive")
-                                        .orElseThrow()
-                                        .getSpec()
-                                        .getTaints());
-                    });
+            eventually(() -> {
+                shop.beat("alive");
+                assertEquals(
+                        List.of(),
+                        cluster.find(Node.class, "alive").orElseThrow().getSpec().getTaints());
+            });
         }
     }
 
@@ -114,17 +106,16 @@ class NodeControllersTest {
                                         100,
                                         Optional.of(Duration.ofSeconds(2))));
         try (var _ = cluster.openManager(config)) {
-            eventually(
-                    () -> {
-                        shop.beat("alive");
-                        assertEquals(
-                                2,
-                                cluster.find(Node.class, "short")
-                                        .orElseThrow()
-                                        .getSpec()
-                                        .getTaints()
-                                        .size());
-                    });
+            eventually(() -> {
+                shop.beat("alive");
+                assertEquals(
+                        2,
+                        cluster.find(Node.class, "short")
+                                .orElseThrow()
+                                .getSpec()
+                                .getTaints()
+                                .size());
+            });
             assertEquals(
                     List.of(),
                     cluster.find(Node.class, "long").orElseThrow().getSpec().getTaints());
@@ -154,22 +145,21 @@ class NodeControllersTest {
                                 new NodeLifecycleConfig(
                                         Duration.ofSeconds(1), Duration.ofSeconds(1), 100));
         try (var _ = cluster.openManager(config)) {
-            eventually(
-                    () -> {
-                        shop.beat("alive");
-                        for (String name : silent) {
-                            assertEquals(
-                                    List.of("node.kubernetes.io/unreachable:NoSchedule"),
-                                    cluster
-                                            .find(Node.class, name)
-                                            .orElseThrow()
-                                            .getSpec()
-                                            .getTaints()
-                                            .stream()
-                                            .map(taint -> taint.getKey() + ":" + taint.getEffect())
-                                            .toList());
-                        }
-                    });
+            eventually(() -> {
+                shop.beat("alive");
+                for (String name : silent) {
+                    assertEquals(
+                            List.of("node.kubernetes.io/unreachable:NoSchedule"),
+                            cluster
+                                    .find(Node.class, name)
+                                    .orElseThrow()
+                                    .getSpec()
+                                    .getTaints()
+                                    .stream()
+                                    .map(taint -> taint.getKey() + ":" + taint.getEffect())
+                                    .toList());
+                }
+            });
         }
     }
 
@@ -179,24 +169,22 @@ class NodeControllersTest {
         cluster.server.add(node("dead"));
         cluster.server.add(node("alive"));
         cluster.server.add(podOn("dead", "stubborn", 600));
-        cluster.server.intercept(
-                call -> {
-                    if (call.pathAndQuery().endsWith("/pods/stubborn/status")) {
-                        throw new ApiClientException(ApiStatus.internal("on purpose"));
-                    }
-                });
+        cluster.server.intercept(call -> {
+            if (call.pathAndQuery().endsWith("/pods/stubborn/status")) {
+                throw new ApiClientException(ApiStatus.internal("on purpose"));
+            }
+        });
         var config =
                 ControllerManagerConfig.of("a", "PEM")
                         .withNodeLifecycle(
                                 new NodeLifecycleConfig(
                                         Duration.ofSeconds(1), Duration.ofSeconds(1), 100));
         try (var _ = cluster.openManager(config)) {
-            eventually(
-                    () -> {
-                        shop.beat("alive");
-                        Node dead = cluster.find(Node.class, "dead").orElseThrow();
-                        assertEquals(2, dead.getSpec().getTaints().size());
-                    });
+            eventually(() -> {
+                shop.beat("alive");
+                Node dead = cluster.find(Node.class, "dead").orElseThrow();
+                assertEquals(2, dead.getSpec().getTaints().size());
+            });
         }
     }
 
@@ -213,11 +201,10 @@ class NodeControllersTest {
         try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
             // The other pod's end shows that both were looked at.
             eventually(() -> assertTrue(terminating("first")));
-            eventually(
-                    () ->
-                            assertTrue(
-                                    shop.messages("TaintManagerEviction")
-                                            .contains("Marking for deletion Pod shop/first")));
+            eventually(() ->
+                    assertTrue(
+                            shop.messages("TaintManagerEviction")
+                                    .contains("Marking for deletion Pod shop/first")));
             Pod _ =
                     cluster.client
                             .resource(Pod.class)

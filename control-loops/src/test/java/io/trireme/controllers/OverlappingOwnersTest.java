@@ -79,11 +79,10 @@ class OverlappingOwnersTest {
 
             cluster.server.add(pod("stray", "web"));
 
-            eventually(
-                    () -> {
-                        assertEquals(wanted, podsByOwner());
-                        assertEquals(1, shop.messages("SuccessfulDelete").size());
-                    });
+            eventually(() -> {
+                assertEquals(wanted, podsByOwner());
+                assertEquals(1, shop.messages("SuccessfulDelete").size());
+            });
             assertEquals(5, shop.created(PODS));
         }
     }

@@ -46,12 +46,11 @@ class ReplicationControllerTest {
 
             shop.patch(ReplicationController.class, "rc", "{\"spec\":{\"replicas\":1}}");
 
-            eventually(
-                    () -> {
-                        assertComplete(1);
-                        assertEquals(2, shop.messages("SuccessfulCreate").size());
-                        assertEquals(1, shop.messages("SuccessfulDelete").size());
-                    });
+            eventually(() -> {
+                assertComplete(1);
+                assertEquals(2, shop.messages("SuccessfulCreate").size());
+                assertEquals(1, shop.messages("SuccessfulDelete").size());
+            });
             long statusWrites =
                     cluster.server.calls().stream()
                             .filter(call -> call.method().equals("PUT"))

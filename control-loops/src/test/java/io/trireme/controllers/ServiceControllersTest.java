@@ -52,12 +52,11 @@ class ServiceControllersTest {
         cluster.server.add(deployment("web", 2, "img:1"));
         cluster.server.add(service("web", "ClusterIP", "web"));
         try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
-            eventually(
-                    () -> {
-                        var subset = endpoints("web").orElseThrow().getSubsets().getFirst();
-                        assertEquals(2, subset.getAddresses().size());
-                        assertEquals(8080, subset.getPorts().getFirst().getPort());
-                    });
+            eventually(() -> {
+                var subset = endpoints("web").orElseThrow().getSubsets().getFirst();
+                assertEquals(2, subset.getAddresses().size());
+                assertEquals(8080, subset.getPorts().getFirst().getPort());
+            });
 
             cluster.client.resource(Service.class).delete("shop", "web", DeleteOptions.DEFAULT);
 
@@ -83,22 +82,19 @@ class ServiceControllersTest {
                         .endSubset()
                         .build());
         try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
-            eventually(
-                    () -> {
-                        EndpointSlice mirror = onlySlice();
-                        assertEquals("endpointslicemirroring-controller.k8s.io", managedBy(mirror));
-                        assertEquals(
-                                List.of("198.51.100.1"),
-                                mirror.getEndpoints().getFirst().getAddresses());
-                    });
+            eventually(() -> {
+                EndpointSlice mirror = onlySlice();
+                assertEquals("endpointslicemirroring-controller.k8s.io", managedBy(mirror));
+                assertEquals(
+                        List.of("198.51.100.1"), mirror.getEndpoints().getFirst().getAddresses());
+            });
 
             patch("manual", "{\"spec\":{\"selector\":{\"app\":\"none\"}}}");
 
-            eventually(
-                    () -> {
-                        assertEquals("endpointslice-controller.k8s.io", managedBy(onlySlice()));
-                        assertTrue(endpoints("manual").orElseThrow().getSubsets().isEmpty());
-                    });
+            eventually(() -> {
+                assertEquals("endpointslice-controller.k8s.io", managedBy(onlySlice()));
+                assertTrue(endpoints("manual").orElseThrow().getSubsets().isEmpty());
+            });
         }
     }
 
@@ -106,15 +102,13 @@ class ServiceControllersTest {
     void loadBalancerAddressesAreGivenOnceThoughLeadersChangeAndWritesFail()
             throws InterruptedException {
         var writes = new AtomicInteger();
-        cluster.server.intercept(
-                call -> {
-                    boolean status =
-                            call.method().equals("PUT") && call.pathAndQuery().endsWith("/status");
-                    if (status && writes.incrementAndGet() % 4 == 0) {
-                        throw new ApiClientException(
-                                new ApiStatus(504, "Timeout", "may be applied", Optional.empty()));
-                    }
-                });
+        cluster.server.intercept(call -> {
+            boolean status = call.method().equals("PUT") && call.pathAndQuery().endsWith("/status");
+            if (status && writes.incrementAndGet() % 4 == 0) {
+                throw new ApiClientException(
+                        new ApiStatus(504, "Timeout", "may be applied", Optional.empty()));
+            }
+        });
         cluster.server.add(namespace("shop"));
         cluster.server.add(node("n1"));
         var config =
@@ -144,16 +138,14 @@ class ServiceControllersTest {
                             .getName();
             cluster.client.resource(Service.class).delete("shop", going, DeleteOptions.DEFAULT);
 
-            eventually(
-                    () -> {
-                        assertTrue(cluster.find(Service.class, going).isEmpty());
-                        assertEquals(20, addresses().stream().distinct().count());
-                    });
-            eventually(
-                    () -> {
-                        assertTrue(!shop.messages("EnsuredLoadBalancer").isEmpty());
-                        assertTrue(!shop.messages("DeletedLoadBalancer").isEmpty());
-                    });
+            eventually(() -> {
+                assertTrue(cluster.find(Service.class, going).isEmpty());
+                assertEquals(20, addresses().stream().distinct().count());
+            });
+            eventually(() -> {
+                assertTrue(!shop.messages("EnsuredLoadBalancer").isEmpty());
+                assertTrue(!shop.messages("DeletedLoadBalancer").isEmpty());
+            });
         }
     }
 
@@ -175,11 +167,10 @@ class ServiceControllersTest {
 
             patch("web", "{\"spec\":{\"type\":\"ClusterIP\"}}");
 
-            eventually(
-                    () -> {
-                        assertEquals(List.of(), addresses());
-                        assertEquals(List.of(), finalizers("web"));
-                    });
+            eventually(() -> {
+                assertEquals(List.of(), addresses());
+                assertEquals(List.of(), finalizers("web"));
+            });
             assertEquals(List.of(), finalizers("other"));
         }
     }
@@ -192,47 +183,37 @@ class ServiceControllersTest {
                         .withNetwork(new NetworkConfig(Optional.empty(), Optional.of(cidrs)));
         IntStream.rangeClosed(1, 5).forEach(i -> cluster.server.add(node("n" + i)));
         try (var _ = cluster.openManager(config)) {
-            eventually(
-                    () -> {
-                        List<String> ranges =
-                                cluster.server.stored(Node.class).stream()
-                                        .flatMap(node -> node.getSpec().getPodCIDRs().stream())
-                                        .sorted()
-                                        .toList();
-                        assertEquals(
-                                List.of(
-                                        "10.244.0.0/24",
-                                        "10.244.1.0/24",
-                                        "10.244.2.0/24",
-                                        "10.244.3.0/24"),
-                                ranges);
-                        assertEquals(1, shop.messages("CIDRNotAvailable").size());
-                        assertTrue(
-                                cluster.server.stored(Node.class).stream()
-                                        .map(node -> node.getMetadata().getAnnotations())
-                                        .allMatch(
-                                                all ->
-                                                        "0"
-                                                                .equals(
-                                                                        all.get(
-                                                                                "node.alpha.kubernetes.io/ttl"))));
-                    });
+            eventually(() -> {
+                List<String> ranges =
+                        cluster.server.stored(Node.class).stream()
+                                .flatMap(node -> node.getSpec().getPodCIDRs().stream())
+                                .sorted()
+                                .toList();
+                assertEquals(
+                        List.of("10.244.0.0/24", "10.244.1.0/24", "10.244.2.0/24", "10.244.3.0/24"),
+                        ranges);
+                assertEquals(1, shop.messages("CIDRNotAvailable").size());
+                assertTrue(
+                        cluster.server.stored(Node.class).stream()
+                                .map(node -> node.getMetadata().getAnnotations())
+                                .allMatch(all ->
+                                        "0".equals(all.get("node.alpha.kubernetes.io/ttl"))));
+            });
         }
     }
 
     @Test
     void aRejectedNodeDoesNotHoldUpThePodCidrsOfTheOthers() {
         var attempts = new AtomicInteger();
-        cluster.server.intercept(
-                call -> {
-                    if (call.method().equals("PATCH")
-                            && call.pathAndQuery().contains("/nodes/a-rejected")
-                            && new String(call.body(), UTF_8).contains("podCIDR")) {
-                        attempts.incrementAndGet();
-                        throw new ApiClientException(
-                                new ApiStatus(403, "Forbidden", "denied", Optional.empty()));
-                    }
-                });
+        cluster.server.intercept(call -> {
+            if (call.method().equals("PATCH")
+                    && call.pathAndQuery().contains("/nodes/a-rejected")
+                    && new String(call.body(), UTF_8).contains("podCIDR")) {
+                attempts.incrementAndGet();
+                throw new ApiClientException(
+                        new ApiStatus(403, "Forbidden", "denied", Optional.empty()));
+            }
+        });
         var cidrs = ClusterCidrs.parse(List.of("10.244.0.0/16"), 24, 64, List.of());
         var config =
                 ControllerManagerConfig.of("a", "PEM")
@@ -240,13 +221,12 @@ class ServiceControllersTest {
         cluster.server.add(node("a-rejected"));
         IntStream.range(0, 100).forEach(i -> cluster.server.add(node("n" + i)));
         try (var _ = cluster.openManager(config)) {
-            eventually(
-                    () -> {
-                        var ranges =
-                                cluster.server.stored(Node.class).stream()
-                                        .flatMap(node -> node.getSpec().getPodCIDRs().stream());
-                        assertEquals(100, ranges.distinct().count());
-                    });
+            eventually(() -> {
+                var ranges =
+                        cluster.server.stored(Node.class).stream()
+                                .flatMap(node -> node.getSpec().getPodCIDRs().stream());
+                assertEquals(100, ranges.distinct().count());
+            });
             // A batch that stopped at the rejected node would try it once for each other node.
             assertTrue(attempts.get() > 0 && attempts.get() < 30, attempts + " attempts");
         }

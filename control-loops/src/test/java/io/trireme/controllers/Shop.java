@@ -208,64 +208,57 @@ record Shop(FakeCluster cluster) {
                         PatchType.MERGE,
                         "{\"metadata\":{\"finalizers\":[\"test/spec\"]}}"
                                 .getBytes(StandardCharsets.UTF_8));
-        cluster.server.intercept(
-                call -> {
-                    if (call.method().equals("POST")
-                            && call.pathAndQuery().contains("/namespaces/" + name + "/")) {
-                        throw terminating(name);
-                    }
-                });
+        cluster.server.intercept(call -> {
+            if (call.method().equals("POST")
+                    && call.pathAndQuery().contains("/namespaces/" + name + "/")) {
+                throw terminating(name);
+            }
+        });
         namespaces.delete("", name, DeleteOptions.DEFAULT);
-        cluster.server.intercept(
-                call -> {
-                    // With the spec's finalizer gone a real server lets the namespace go.
-                    if (call.pathAndQuery().endsWith("/namespaces/" + name)
-                            && call.method().equals("DELETE")) {
-                        try {
-                            Namespace _ =
-                                    namespaces.patch(
-                                            ObjectKey.clusterScoped(name),
-                                            PatchType.MERGE,
-                                            "{\"metadata\":{\"finalizers\":null}}"
-                                                    .getBytes(StandardCharsets.UTF_8));
-                        } catch (InterruptedException e) {
-                            throw new IllegalStateException(e);
-                        }
-                    }
-                });
+        cluster.server.intercept(call -> {
+            // With the spec's finalizer gone a real server lets the namespace go.
+            if (call.pathAndQuery().endsWith("/namespaces/" + name)
+                    && call.method().equals("DELETE")) {
+                try {
+                    Namespace _ =
+                            namespaces.patch(
+                                    ObjectKey.clusterScoped(name),
+                                    PatchType.MERGE,
+                                    "{\"metadata\":{\"finalizers\":null}}"
+                                            .getBytes(StandardCharsets.UTF_8));
+                } catch (InterruptedException e) {
+                    throw new IllegalStateException(e);
+                }
+            }
+        });
     }
 
     /** Has the server forbid such calls, saying "not today", until its interceptors are cleared. */
     void refuse(String method, String pathPart) {
-        cluster.server.intercept(
-                call -> {
-                    if (call.method().equals(method) && call.pathAndQuery().contains(pathPart)) {
-                        throw new ApiClientException(
-                                new ApiStatus(403, "Forbidden", "not today", Optional.empty()));
-                    }
-                });
+        cluster.server.intercept(call -> {
+            if (call.method().equals(method) && call.pathAndQuery().contains(pathPart)) {
+                throw new ApiClientException(
+                        new ApiStatus(403, "Forbidden", "not today", Optional.empty()));
+            }
+        });
     }
 
     /** Waits for Events of this reason, which must all be warnings that say this of that object. */
     void awaitWarning(String reason, String object, String message) {
-        eventually(
-                () ->
-                        assertEquals(
-                                List.of("Warning " + object + ": " + message),
-                                cluster.server.stored(Event.class).stream()
-                                        .filter(event -> reason.equals(event.getReason()))
-                                        .map(
-                                                event ->
-                                                        "%s %s/%s: %s"
-                                                                .formatted(
-                                                                        event.getType(),
-                                                                        event.getInvolvedObject()
-                                                                                .getKind(),
-                                                                        event.getInvolvedObject()
-                                                                                .getName(),
-                                                                        event.getMessage()))
-                                        .distinct()
-                                        .toList()));
+        eventually(() ->
+                assertEquals(
+                        List.of("Warning " + object + ": " + message),
+                        cluster.server.stored(Event.class).stream()
+                                .filter(event -> reason.equals(event.getReason()))
+                                .map(event ->
+                                        "%s %s/%s: %s"
+                                                .formatted(
+                                                        event.getType(),
+                                                        event.getInvolvedObject().getKind(),
+                                                        event.getInvolvedObject().getName(),
+                                                        event.getMessage()))
+                                .distinct()
+                                .toList()));
     }
 
     private static ApiClientException terminating(String name) {

@@ -86,11 +86,10 @@ class StandbyWarmUpTest {
                         system(),
                         metrics);
         // The server knows no such term and refuses it: that the leader tries is enough here.
-        eventually(
-                () ->
-                        assertTrue(
-                                cluster.server.calls().stream()
-                                        .anyMatch(StandbyWarmUpTest::makesReplicaSet)));
+        eventually(() ->
+                assertTrue(
+                        cluster.server.calls().stream()
+                                .anyMatch(StandbyWarmUpTest::makesReplicaSet)));
         term.end();
     }
 
@@ -110,12 +109,11 @@ class StandbyWarmUpTest {
     @Test
     void writeThatTheServerRefusesIsNotTriedForEver() throws InterruptedException {
         cluster.server.add(nodeLease("n1"));
-        cluster.server.intercept(
-                call -> {
-                    if (call.method().equals("PUT")) {
-                        throw new ApiClientException(ApiStatus.badRequest("on purpose"));
-                    }
-                });
+        cluster.server.intercept(call -> {
+            if (call.method().equals("PUT")) {
+                throw new ApiClientException(ApiStatus.badRequest("on purpose"));
+            }
+        });
 
         assertTrue(rehearsal.write());
     }
@@ -126,11 +124,10 @@ class StandbyWarmUpTest {
         queue.add("a");
         queue.add("b");
         var controller =
-                controller(
-                        key -> {
-                            met.add(key);
-                            throw ApiUnreachableException.withoutEffect("on purpose", null);
-                        });
+                controller(key -> {
+                    met.add(key);
+                    throw ApiUnreachableException.withoutEffect("on purpose", null);
+                });
 
         rehearsal.rehearse(controller);
 
@@ -165,11 +162,10 @@ class StandbyWarmUpTest {
         rehearsal.rehearse(controller(loop, caches));
 
         try (var _ = loop.start(term)) {
-            eventually(
-                    () ->
-                            assertTrue(
-                                    cluster.server.calls().stream()
-                                            .anyMatch(call -> call.method().equals("DELETE"))));
+            eventually(() ->
+                    assertTrue(
+                            cluster.server.calls().stream()
+                                    .anyMatch(call -> call.method().equals("DELETE"))));
         }
     }
 
@@ -201,12 +197,11 @@ class StandbyWarmUpTest {
         var rehearsing = new CountDownLatch(1);
         var goOn = new CountDownLatch(1);
         var controller =
-                controller(
-                        key -> {
-                            met.add(key);
-                            rehearsing.countDown();
-                            awaitInterrupted(goOn);
-                        });
+                controller(key -> {
+                    met.add(key);
+                    rehearsing.countDown();
+                    awaitInterrupted(goOn);
+                });
         var started =
                 new StandbyWarmUp(
                         List.of(controller), cluster.client, new ObjectKey("a", "b"), system());
@@ -252,20 +247,18 @@ class StandbyWarmUpTest {
         var goOn = new CountDownLatch(1);
         queue.add("a");
         var controller =
-                controller(
-                        _ -> {
-                            rehearsing.countDown();
-                            goOn.await();
-                        });
+                controller(_ -> {
+                    rehearsing.countDown();
+                    goOn.await();
+                });
         var thread =
-                Thread.startVirtualThread(
-                        () -> {
-                            try {
-                                rehearsal.rehearse(controller);
-                            } catch (InterruptedException e) {
-                                throw new IllegalStateException(e);
-                            }
-                        });
+                Thread.startVirtualThread(() -> {
+                    try {
+                        rehearsal.rehearse(controller);
+                    } catch (InterruptedException e) {
+                        throw new IllegalStateException(e);
+                    }
+                });
         rehearsing.await();
 
         var term =

@@ -46,50 +46,45 @@ class StatefulSetControllerTest {
                     "db-1",
                     "{\"metadata\":{\"labels\":{\"%s\":null}}}".formatted(label));
 
-            eventually(
-                    () ->
-                            assertEquals(
-                                    "db-1",
-                                    cluster.find(Pod.class, "db-1")
-                                            .orElseThrow()
-                                            .getMetadata()
-                                            .getLabels()
-                                            .get(label)));
+            eventually(() ->
+                    assertEquals(
+                            "db-1",
+                            cluster.find(Pod.class, "db-1")
+                                    .orElseThrow()
+                                    .getMetadata()
+                                    .getLabels()
+                                    .get(label)));
 
             shop.patch(
                     StatefulSet.class,
                     "db",
                     "{\"spec\":{\"template\":{\"metadata\":{\"annotations\":{\"v\":\"2\"}}}}}");
 
-            eventually(
-                    () -> {
-                        assertEquals(2, cluster.server.stored(ControllerRevision.class).size());
-                        assertComplete(3);
-                        assertEquals(List.of("db-2", "db-1", "db-0"), podsByAge());
-                    });
+            eventually(() -> {
+                assertEquals(2, cluster.server.stored(ControllerRevision.class).size());
+                assertComplete(3);
+                assertEquals(List.of("db-2", "db-1", "db-0"), podsByAge());
+            });
             assertEquals(6, shop.created(PODS), "no pod was made twice");
 
             shop.patch(StatefulSet.class, "db", "{\"spec\":{\"replicas\":1}}");
 
-            eventually(
-                    () -> {
-                        assertComplete(1);
-                        assertEquals(List.of("data-db-0"), claims());
-                    });
-            eventually(
-                    () -> {
-                        assertTrue(
-                                shop.messages("SuccessfulCreate")
-                                        .containsAll(
-                                                List.of(
-                                                        "Create Pod db-0 in StatefulSet db"
-                                                                + " successful",
-                                                        "Create Claim data-db-0 Pod db-0 in"
-                                                                + " StatefulSet db success")));
-                        assertTrue(
-                                shop.messages("SuccessfulDelete")
-                                        .contains("Delete Pod db-2 in StatefulSet db successful"));
-                    });
+            eventually(() -> {
+                assertComplete(1);
+                assertEquals(List.of("data-db-0"), claims());
+            });
+            eventually(() -> {
+                assertTrue(
+                        shop.messages("SuccessfulCreate")
+                                .containsAll(
+                                        List.of(
+                                                "Create Pod db-0 in StatefulSet db" + " successful",
+                                                "Create Claim data-db-0 Pod db-0 in"
+                                                        + " StatefulSet db success")));
+                assertTrue(
+                        shop.messages("SuccessfulDelete")
+                                .contains("Delete Pod db-2 in StatefulSet db successful"));
+            });
         }
     }
 

@@ -103,12 +103,11 @@ final class StorageControllersTest {
     }
 
     private void awaitEvent(String text) {
-        eventually(
-                () ->
-                        assertTrue(
-                                cluster.server.stored(Event.class).stream()
-                                        .anyMatch(event -> event.getMessage().contains(text)),
-                                text));
+        eventually(() ->
+                assertTrue(
+                        cluster.server.stored(Event.class).stream()
+                                .anyMatch(event -> event.getMessage().contains(text)),
+                        text));
     }
 
     private <T extends HasMetadata> void patchStatus(
@@ -141,11 +140,10 @@ final class StorageControllersTest {
             awaitEvent("AttachVolume.Attach failed for volume \"v\" : no such disk");
             patchStatus(
                     VolumeAttachment.class, DISK.attachmentName("n1"), Map.of("attached", true));
-            eventually(
-                    () ->
-                            assertEquals(
-                                    List.of(new AttachedVolume("", DISK.uniqueName())),
-                                    node("n1").getStatus().getVolumesAttached()));
+            eventually(() ->
+                    assertEquals(
+                            List.of(new AttachedVolume("", DISK.uniqueName())),
+                            node("n1").getStatus().getVolumesAttached()));
             patchStatus(Node.class, "n1", Map.of("volumesInUse", List.of(DISK.uniqueName())));
 
             addPod("second", "n2");
@@ -168,14 +166,13 @@ final class StorageControllersTest {
     }
 
     private void awaitRequests(String lines) {
-        eventually(
-                () ->
-                        assertEquals(
-                                lines,
-                                node("n1")
-                                        .getMetadata()
-                                        .getAnnotations()
-                                        .getOrDefault(LocalVolumeProtocol.REQUESTS, "")));
+        eventually(() ->
+                assertEquals(
+                        lines,
+                        node("n1")
+                                .getMetadata()
+                                .getAnnotations()
+                                .getOrDefault(LocalVolumeProtocol.REQUESTS, "")));
     }
 
     private void respond(String lines) throws InterruptedException {
@@ -209,13 +206,11 @@ final class StorageControllersTest {
             awaitRequests(name + "=Create");
             respond(name + "=Created");
             awaitRequests("");
-            eventually(
-                    () ->
-                            assertEquals(
-                                    "Bound",
-                                    VolumeStates.phase(
-                                            cluster.find(PersistentVolumeClaim.class, "c")
-                                                    .orElseThrow())));
+            eventually(() ->
+                    assertEquals(
+                            "Bound",
+                            VolumeStates.phase(
+                                    cluster.find(PersistentVolumeClaim.class, "c").orElseThrow())));
             assertEquals(
                     "/volumes/" + name,
                     cluster.find(PersistentVolume.class, name)

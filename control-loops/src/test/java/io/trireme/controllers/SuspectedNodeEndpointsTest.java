@@ -152,11 +152,10 @@ final class SuspectedNodeEndpointsTest {
     }
 
     private void awaitReady(String service, String... nodes) {
-        eventually(
-                () -> {
-                    assertEquals(List.of(nodes), readyInSlices(service));
-                    assertEquals(List.of(nodes), readyInEndpoints(service));
-                });
+        eventually(() -> {
+            assertEquals(List.of(nodes), readyInSlices(service));
+            assertEquals(List.of(nodes), readyInEndpoints(service));
+        });
     }
 
     private List<String> readyInSlices(String service) {

@@ -59,12 +59,11 @@ class TokenControllersTest {
             cluster.server.add(account("robot"));
             cluster.server.add(tokenSecret("robot-token", "robot"));
             cluster.server.add(tokenSecret("nobody-token", "nobody"));
-            eventually(
-                    () -> {
-                        Secret filled = cluster.find(Secret.class, "robot-token").orElseThrow();
-                        assertEquals("signed for robot-token", text(filled, "token"));
-                        assertTrue(gone("nobody-token"));
-                    });
+            eventually(() -> {
+                Secret filled = cluster.find(Secret.class, "robot-token").orElseThrow();
+                assertEquals("signed for robot-token", text(filled, "token"));
+                assertTrue(gone("nobody-token"));
+            });
 
             cluster.client
                     .resource(ServiceAccount.class)
@@ -79,30 +78,28 @@ class TokenControllersTest {
         cluster.server.add(account("robot", "robot-token", "other"));
         cluster.server.add(tokenSecret("robot-token", "robot"));
         try (var _ = cluster.openManager(config)) {
-            eventually(
-                    () ->
-                            assertEquals(
-                                    3,
-                                    cluster.find(Secret.class, "robot-token")
-                                            .orElseThrow()
-                                            .getData()
-                                            .size()));
+            eventually(() ->
+                    assertEquals(
+                            3,
+                            cluster.find(Secret.class, "robot-token")
+                                    .orElseThrow()
+                                    .getData()
+                                    .size()));
 
             cluster.client
                     .resource(Secret.class)
                     .delete("shop", "robot-token", DeleteOptions.DEFAULT);
 
-            eventually(
-                    () ->
-                            assertEquals(
-                                    List.of("other"),
-                                    cluster
-                                            .find(ServiceAccount.class, "robot")
-                                            .orElseThrow()
-                                            .getSecrets()
-                                            .stream()
-                                            .map(one -> one.getName())
-                                            .toList()));
+            eventually(() ->
+                    assertEquals(
+                            List.of("other"),
+                            cluster
+                                    .find(ServiceAccount.class, "robot")
+                                    .orElseThrow()
+                                    .getSecrets()
+                                    .stream()
+                                    .map(one -> one.getName())
+                                    .toList()));
         }
     }
 
@@ -121,15 +118,14 @@ class TokenControllersTest {
                         .build());
         InstantSource later = InstantSource.offset(InstantSource.system(), Duration.ofDays(370));
         try (var _ = cluster.openManager(config, later)) {
-            eventually(
-                    () ->
-                            assertEquals(
-                                    later.instant().toString().substring(0, 10),
-                                    cluster.find(Secret.class, "generated")
-                                            .orElseThrow()
-                                            .getMetadata()
-                                            .getLabels()
-                                            .get("kubernetes.io/legacy-token-invalid-since")));
+            eventually(() ->
+                    assertEquals(
+                            later.instant().toString().substring(0, 10),
+                            cluster.find(Secret.class, "generated")
+                                    .orElseThrow()
+                                    .getMetadata()
+                                    .getLabels()
+                                    .get("kubernetes.io/legacy-token-invalid-since")));
             assertEquals(
                     Map.of(),
                     cluster.find(Secret.class, "by-hand").orElseThrow().getMetadata().getLabels());
@@ -141,24 +137,22 @@ class TokenControllersTest {
         cluster.server.add(clusterInfo());
         cluster.server.add(joshua(Instant.now().plusSeconds(2).toString()));
         try (var _ = cluster.openManager(config)) {
-            eventually(
-                    () ->
-                            assertEquals(
-                                    SIGNATURE,
-                                    cluster.find(ConfigMap.class, "cluster-info")
-                                            .orElseThrow()
-                                            .getData()
-                                            .get("jws-kubeconfig-joshua")));
-            eventually(
-                    () -> {
-                        assertTrue(gone("bootstrap-token-joshua"));
-                        assertEquals(
-                                1,
-                                cluster.find(ConfigMap.class, "cluster-info")
-                                        .orElseThrow()
-                                        .getData()
-                                        .size());
-                    });
+            eventually(() ->
+                    assertEquals(
+                            SIGNATURE,
+                            cluster.find(ConfigMap.class, "cluster-info")
+                                    .orElseThrow()
+                                    .getData()
+                                    .get("jws-kubeconfig-joshua")));
+            eventually(() -> {
+                assertTrue(gone("bootstrap-token-joshua"));
+                assertEquals(
+                        1,
+                        cluster.find(ConfigMap.class, "cluster-info")
+                                .orElseThrow()
+                                .getData()
+                                .size());
+            });
         }
     }
 }

@@ -33,12 +33,11 @@ class UnreadableKindTest {
     @Test
     void garbageOfOtherKindsIsCollectedAndNoDependentIsLostThatWasToBeFreed()
             throws InterruptedException {
-        cluster.server.intercept(
-                call -> {
-                    if (call.pathAndQuery().startsWith("/apis/example.com/")) {
-                        throw ApiUnreachableException.withoutEffect("no webhook", null);
-                    }
-                });
+        cluster.server.intercept(call -> {
+            if (call.pathAndQuery().startsWith("/apis/example.com/")) {
+                throw ApiUnreachableException.withoutEffect("no webhook", null);
+            }
+        });
         cluster.server.add(namespace("shop"));
         ConfigMap owner = configMap("owner", List.of());
         owner.getMetadata().setUid("gone");

@@ -83,15 +83,14 @@ class VolumeControllersTest {
         cluster.server.add(volume("v", "3Gi"));
         cluster.server.add(claim("c", "2Gi"));
         try (var _ = open()) {
-            eventually(
-                    () -> {
-                        assertEquals("Bound", claimed("c").getStatus().getPhase());
-                        assertEquals("v", claimed("c").getSpec().getVolumeName());
-                        assertEquals("Bound", phase("v"));
-                        assertEquals(
-                                List.of("kubernetes.io/pvc-protection"),
-                                claimed("c").getMetadata().getFinalizers());
-                    });
+            eventually(() -> {
+                assertEquals("Bound", claimed("c").getStatus().getPhase());
+                assertEquals("v", claimed("c").getSpec().getVolumeName());
+                assertEquals("Bound", phase("v"));
+                assertEquals(
+                        List.of("kubernetes.io/pvc-protection"),
+                        claimed("c").getMetadata().getFinalizers());
+            });
             cluster.server.add(podWith("c"));
             var claims = cluster.client.resource(PersistentVolumeClaim.class);
             claims.delete("shop", "c", DeleteOptions.DEFAULT);
@@ -106,11 +105,10 @@ class VolumeControllersTest {
                     .resource(Pod.class)
                     .delete("shop", "user", DeleteOptions.DEFAULT.withGracePeriodSeconds(0));
 
-            eventually(
-                    () -> {
-                        assertTrue(cluster.find(PersistentVolumeClaim.class, "c").isEmpty());
-                        assertTrue(cluster.find(PersistentVolume.class, "v").isEmpty());
-                    });
+            eventually(() -> {
+                assertTrue(cluster.find(PersistentVolumeClaim.class, "c").isEmpty());
+                assertTrue(cluster.find(PersistentVolume.class, "v").isEmpty());
+            });
         }
     }
 
@@ -128,10 +126,8 @@ class VolumeControllersTest {
             var classes = cluster.client.resource(VolumeAttributesClass.class);
             classes.delete("", "gold", DeleteOptions.DEFAULT);
             classes.delete("", "silver", DeleteOptions.DEFAULT);
-            eventually(
-                    () ->
-                            assertTrue(
-                                    cluster.find(VolumeAttributesClass.class, "silver").isEmpty()));
+            eventually(() ->
+                    assertTrue(cluster.find(VolumeAttributesClass.class, "silver").isEmpty()));
             assertTrue(cluster.find(VolumeAttributesClass.class, "gold").isPresent());
 
             cluster.client
@@ -163,17 +159,16 @@ class VolumeControllersTest {
                         .withDisabled(
                                 new TreeSet<>(List.of("persistentvolume-protection-controller")));
         try (var _ = cluster.openManager(alone)) {
-            eventually(
-                    () -> {
-                        Map<String, Long> users =
-                                cluster.server.stored(PersistentVolumeClaim.class).stream()
-                                        .filter(one -> one.getStatus().getPhase().equals("Bound"))
-                                        .collect(
-                                                Collectors.groupingBy(
-                                                        one -> one.getSpec().getVolumeName(),
-                                                        Collectors.counting()));
-                        assertEquals(count, users.size());
-                    });
+            eventually(() -> {
+                Map<String, Long> users =
+                        cluster.server.stored(PersistentVolumeClaim.class).stream()
+                                .filter(one -> one.getStatus().getPhase().equals("Bound"))
+                                .collect(
+                                        Collectors.groupingBy(
+                                                one -> one.getSpec().getVolumeName(),
+                                                Collectors.counting()));
+                assertEquals(count, users.size());
+            });
             // The reference to the claim is written once and never taken back.
             long writes =
                     cluster.server.calls().stream()
@@ -192,12 +187,11 @@ class VolumeControllersTest {
             // The Event shows that the controller has its caches; a claim is Pending from the
             // start.
             eventually(() -> assertFalse(shop.messages("ProvisioningFailed").isEmpty()));
-            cluster.server.intercept(
-                    call -> {
-                        if (call.pathAndQuery().startsWith("/api/v1/persistentvolumes?")) {
-                            throw ApiUnreachableException.withoutEffect("late", null);
-                        }
-                    });
+            cluster.server.intercept(call -> {
+                if (call.pathAndQuery().startsWith("/api/v1/persistentvolumes?")) {
+                    throw ApiUnreachableException.withoutEffect("late", null);
+                }
+            });
             cluster.server.endWatches();
             cluster.server.add(
                     new PersistentVolumeBuilder(volume("v", "1Gi"))
@@ -257,18 +251,17 @@ class VolumeControllersTest {
                         .endSpec()
                         .build();
         var phases = new CopyOnWriteArraySet<String>();
-        cluster.server.intercept(
-                call -> {
-                    if (!call.pathAndQuery().equals("/api/v1/persistentvolumes/v")
-                            || cluster.find(PersistentVolume.class, "v").isPresent()) {
-                        phases.add(claimed("c").getStatus().getPhase());
-                        return;
-                    }
-                    cluster.server.add(volume);
-                    // The write of a later volume's finalizer shows that the cache has both.
-                    cluster.server.add(volume("later", "1Gi"));
-                    eventually(() -> assertTrue(asked("/api/v1/persistentvolumes/later")));
-                });
+        cluster.server.intercept(call -> {
+            if (!call.pathAndQuery().equals("/api/v1/persistentvolumes/v")
+                    || cluster.find(PersistentVolume.class, "v").isPresent()) {
+                phases.add(claimed("c").getStatus().getPhase());
+                return;
+            }
+            cluster.server.add(volume);
+            // The write of a later volume's finalizer shows that the cache has both.
+            cluster.server.add(volume("later", "1Gi"));
+            eventually(() -> assertTrue(asked("/api/v1/persistentvolumes/later")));
+        });
 
         try (var _ = open()) {
             eventually(() -> assertEquals("Bound", claimed("c").getStatus().getPhase()));
@@ -285,14 +278,13 @@ class VolumeControllersTest {
         cluster.server.add(storageClass("manual", "example.com/prov", "Immediate"));
         cluster.server.add(claim("c", "1Gi"));
         try (var _ = open()) {
-            eventually(
-                    () ->
-                            assertEquals(
-                                    "example.com/prov",
-                                    claimed("c")
-                                            .getMetadata()
-                                            .getAnnotations()
-                                            .get("volume.kubernetes.io/storage-provisioner")));
+            eventually(() ->
+                    assertEquals(
+                            "example.com/prov",
+                            claimed("c")
+                                    .getMetadata()
+                                    .getAnnotations()
+                                    .get("volume.kubernetes.io/storage-provisioner")));
             cluster.server.add(
                     new PersistentVolumeBuilder(volume("pvc-1", "1Gi"))
                             .editSpec()
@@ -347,17 +339,16 @@ class VolumeControllersTest {
                         .endSpec()
                         .build());
         try (var _ = open()) {
-            eventually(
-                    () -> {
-                        var made = claimed("p-scratch").getMetadata();
-                        assertEquals(Map.of("a", "b"), made.getLabels());
-                        assertEquals("p", made.getOwnerReferences().getFirst().getName());
-                        assertEquals(
-                                List.of(
-                                        "ephemeral volume taken: PVC shop/p-taken was not created"
-                                                + " for pod shop/p (pod is not owner)"),
-                                shop.messages("FailedBinding"));
-                    });
+            eventually(() -> {
+                var made = claimed("p-scratch").getMetadata();
+                assertEquals(Map.of("a", "b"), made.getLabels());
+                assertEquals("p", made.getOwnerReferences().getFirst().getName());
+                assertEquals(
+                        List.of(
+                                "ephemeral volume taken: PVC shop/p-taken was not created"
+                                        + " for pod shop/p (pod is not owner)"),
+                        shop.messages("FailedBinding"));
+            });
         }
     }
 }

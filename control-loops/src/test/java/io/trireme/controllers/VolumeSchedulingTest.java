@@ -66,11 +66,10 @@ class VolumeSchedulingTest {
             String node = selectedNode("made").orElseThrow();
             cluster.server.add(local(reserved(volume("pvc-1", "1Gi"), "made", uid), node));
 
-            eventually(
-                    () -> {
-                        assertEquals(Optional.of("n2"), nodeOf("disk"));
-                        assertEquals(Optional.of(node), nodeOf("made"));
-                    });
+            eventually(() -> {
+                assertEquals(Optional.of("n2"), nodeOf("disk"));
+                assertEquals(Optional.of(node), nodeOf("made"));
+            });
             assertEquals("v2", claimed("disk").getSpec().getVolumeName());
             assertEquals("pvc-1", claimed("made").getSpec().getVolumeName());
             var other = cluster.find(PersistentVolume.class, "v1").orElseThrow();

@@ -52,38 +52,34 @@ class WorkloadControllersTest {
 
             shop.setImage("web", "img:2");
 
-            eventually(
-                    () -> {
-                        assertEquals("2", shop.revision("web"));
-                        shop.assertComplete("web", 4);
-                        assertTrue(!shop.onlyActiveSet().getMetadata().getName().equals(first));
-                    });
+            eventually(() -> {
+                assertEquals("2", shop.revision("web"));
+                shop.assertComplete("web", 4);
+                assertTrue(!shop.onlyActiveSet().getMetadata().getName().equals(first));
+            });
             var images =
                     shop.pods().stream()
                             .map(pod -> pod.getSpec().getContainers().getFirst().getImage())
                             .distinct()
                             .toList();
             assertEquals(List.of("img:2"), images);
-            eventually(
-                    () -> {
-                        List<String> messages = shop.messages("ScalingReplicaSet");
-                        assertTrue(
-                                messages.contains(
-                                        "Scaled up replica set %s from 0 to 4".formatted(first)),
-                                messages::toString);
-                        assertTrue(
-                                shop.messages("SuccessfulCreate").stream()
-                                        .anyMatch(one -> one.startsWith("Created pod: " + first)));
-                    });
+            eventually(() -> {
+                List<String> messages = shop.messages("ScalingReplicaSet");
+                assertTrue(
+                        messages.contains("Scaled up replica set %s from 0 to 4".formatted(first)),
+                        messages::toString);
+                assertTrue(
+                        shop.messages("SuccessfulCreate").stream()
+                                .anyMatch(one -> one.startsWith("Created pod: " + first)));
+            });
 
             shop.setImage("web", "img:1");
 
-            eventually(
-                    () -> {
-                        assertEquals("3", shop.revision("web"));
-                        assertEquals(first, shop.onlyActiveSet().getMetadata().getName());
-                        shop.assertComplete("web", 4);
-                    });
+            eventually(() -> {
+                assertEquals("3", shop.revision("web"));
+                assertEquals(first, shop.onlyActiveSet().getMetadata().getName());
+                shop.assertComplete("web", 4);
+            });
         }
     }
 
@@ -91,21 +87,20 @@ class WorkloadControllersTest {
     void podWhoseCreateHasAnUnknownOutcomeIsNotMadeTwice() {
         var lost = new AtomicReference<ApiCall>();
         var answered = new AtomicBoolean();
-        cluster.server.intercept(
-                call -> {
-                    String path = call.pathAndQuery();
-                    if (call.method().equals("POST")
-                            && path.equals(PODS)
-                            && lost.compareAndSet(null, call)) {
-                        throw new ApiClientException(
-                                new ApiStatus(504, "Timeout", "may be applied", Optional.empty()));
-                    }
-                    if (path.startsWith(PODS + "?labelSelector=")
-                            && lost.get() != null
-                            && !answered.getAndSet(true)) {
-                        apply(lost.get());
-                    }
-                });
+        cluster.server.intercept(call -> {
+            String path = call.pathAndQuery();
+            if (call.method().equals("POST")
+                    && path.equals(PODS)
+                    && lost.compareAndSet(null, call)) {
+                throw new ApiClientException(
+                        new ApiStatus(504, "Timeout", "may be applied", Optional.empty()));
+            }
+            if (path.startsWith(PODS + "?labelSelector=")
+                    && lost.get() != null
+                    && !answered.getAndSet(true)) {
+                apply(lost.get());
+            }
+        });
         cluster.startKubelet();
         cluster.server.add(namespace("shop"));
         cluster.server.add(deployment("web", 1, "img:1"));
@@ -136,11 +131,10 @@ class WorkloadControllersTest {
 
             cluster.client.resource(Pod.class).delete("shop", victim, DeleteOptions.DEFAULT);
 
-            eventually(
-                    () -> {
-                        assertTrue(cluster.find(Pod.class, victim).isEmpty());
-                        shop.assertComplete("web", 2);
-                    });
+            eventually(() -> {
+                assertTrue(cluster.find(Pod.class, victim).isEmpty());
+                shop.assertComplete("web", 2);
+            });
             ReplicaSet set = shop.onlyActiveSet();
             cluster.server.add(
                     new PodBuilder()
@@ -152,18 +146,13 @@ class WorkloadControllersTest {
                             .withNewSpec()
                             .endSpec()
                             .build());
-            eventually(
-                    () -> {
-                        assertEquals(2, shop.pods().size());
-                        assertTrue(
-                                shop.pods().stream()
-                                        .allMatch(
-                                                pod ->
-                                                        pod.getMetadata()
-                                                                        .getOwnerReferences()
-                                                                        .size()
-                                                                == 1));
-                    });
+            eventually(() -> {
+                assertEquals(2, shop.pods().size());
+                assertTrue(
+                        shop.pods().stream()
+                                .allMatch(
+                                        pod -> pod.getMetadata().getOwnerReferences().size() == 1));
+            });
         }
     }
 
@@ -191,18 +180,16 @@ class WorkloadControllersTest {
         cluster.server.add(deployment("web", 3, "img:1"));
         cluster.server.add(service("web", "ClusterIP", "web"));
         try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
-            eventually(
-                    () -> {
-                        EndpointSlice slice = cluster.server.stored(EndpointSlice.class).getFirst();
-                        assertEquals(
-                                "web",
-                                slice.getMetadata().getLabels().get("kubernetes.io/service-name"));
-                        assertEquals(3, slice.getEndpoints().size());
-                        assertTrue(
-                                slice.getEndpoints().stream()
-                                        .allMatch(one -> one.getConditions().getReady()));
-                        assertEquals(8080, slice.getPorts().getFirst().getPort());
-                    });
+            eventually(() -> {
+                EndpointSlice slice = cluster.server.stored(EndpointSlice.class).getFirst();
+                assertEquals(
+                        "web", slice.getMetadata().getLabels().get("kubernetes.io/service-name"));
+                assertEquals(3, slice.getEndpoints().size());
+                assertTrue(
+                        slice.getEndpoints().stream()
+                                .allMatch(one -> one.getConditions().getReady()));
+                assertEquals(8080, slice.getPorts().getFirst().getPort());
+            });
             assertEquals(1, cluster.server.stored(EndpointSlice.class).size());
         }
     }

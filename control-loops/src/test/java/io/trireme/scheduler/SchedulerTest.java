@@ -58,14 +58,12 @@ class SchedulerTest {
         server.add(node("node-1"));
         server.add(node("node-2"));
         server.add(pod("doubtful"));
-        server.intercept(
-                call -> {
-                    if (binds(call, "doubtful")) {
-                        throw new ApiClientException(
-                                new ApiStatus(
-                                        504, "Timeout", "may be applied or not", Optional.empty()));
-                    }
-                });
+        server.intercept(call -> {
+            if (binds(call, "doubtful")) {
+                throw new ApiClientException(
+                        new ApiStatus(504, "Timeout", "may be applied or not", Optional.empty()));
+            }
+        });
         try (var _ = openScheduler()) {
             await().until(() -> !targets("doubtful").isEmpty());
             server.add(pod("second"));
@@ -108,14 +106,10 @@ class SchedulerTest {
                             random,
                             new MetricRegistry())) {
                 await().atMost(Duration.ofMinutes(1))
-                        .until(
-                                () ->
-                                        server.calls().stream()
-                                                .anyMatch(
-                                                        call ->
-                                                                call.pathAndQuery()
-                                                                        .contains(
-                                                                                "/pods?limit=2000")));
+                        .until(() ->
+                                server.calls().stream()
+                                        .anyMatch(call ->
+                                                call.pathAndQuery().contains("/pods?limit=2000")));
                 lagging.gate.release();
 
                 await().atMost(Duration.ofMinutes(1)).until(() -> refused() == 1);
@@ -201,11 +195,10 @@ class SchedulerTest {
                             "/persistentvolumes/small",
                             "/persistentvolumeclaims/to-be-made");
             await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(
-                            () ->
-                                    assertEquals(
-                                            everyKind,
-                                            everyKind.stream().filter(this::wasWritten).toList()));
+                    .untilAsserted(() ->
+                            assertEquals(
+                                    everyKind,
+                                    everyKind.stream().filter(this::wasWritten).toList()));
 
             assertEquals(
                     List.of(),

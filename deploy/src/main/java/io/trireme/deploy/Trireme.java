@@ -174,18 +174,17 @@ public final class Trireme implements Runnable {
         HelpLayout.apply(root);
         return root.registerConverter(Path.class, Values::path)
                 .setParameterExceptionHandler((exception, _) -> wrongUse(exception))
-                .setExecutionExceptionHandler(
-                        (exception, commandLine, _) -> {
-                            String why = ErrorMessages.of(exception);
-                            if (why.isEmpty()) {
-                                throw exception;
-                            }
-                            commandLine.getErr().println("trireme: " + why);
-                            return exception instanceof ConfigException
-                                            || exception instanceof RejectedException
-                                    ? EXIT_CONFIG
-                                    : 1;
-                        });
+                .setExecutionExceptionHandler((exception, commandLine, _) -> {
+                    String why = ErrorMessages.of(exception);
+                    if (why.isEmpty()) {
+                        throw exception;
+                    }
+                    commandLine.getErr().println("trireme: " + why);
+                    return exception instanceof ConfigException
+                                    || exception instanceof RejectedException
+                            ? EXIT_CONFIG
+                            : 1;
+                });
     }
 
     /**
@@ -204,10 +203,8 @@ public final class Trireme implements Runnable {
             String alike =
                     unmatched.getSuggestions().stream()
                             .filter(commandLine.getSubcommands()::containsKey)
-                            .filter(
-                                    name ->
-                                            sharesMostLetters(
-                                                    name, unmatched.getUnmatched().getFirst()))
+                            .filter(name ->
+                                    sharesMostLetters(name, unmatched.getUnmatched().getFirst()))
                             .findFirst()
                             .map(name -> "; is it " + name + "?")
                             .orElse("");

@@ -60,10 +60,8 @@ final class AddonCluster implements AutoCloseable {
                                 TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key())));
         eventually().until(() -> exists("/api/v1/namespaces/default/serviceaccounts/default"));
         eventually()
-                .until(
-                        () ->
-                                new CommandRun().run(arguments("enable", "ingress", "--dry-run"))
-                                        == 0);
+                .until(() ->
+                        new CommandRun().run(arguments("enable", "ingress", "--dry-run")) == 0);
     }
 
     void start(String server) throws IOException {
@@ -93,13 +91,11 @@ final class AddonCluster implements AutoCloseable {
             for (String line : Files.readAllLines(fixture)) {
                 String[] entry = line.split(" ", 2);
                 eventually()
-                        .until(
-                                () ->
-                                        store.commit(
-                                                        Transaction.put(
-                                                                Bytes.utf8(entry[0]),
-                                                                Bytes.utf8(entry[1])))
-                                                .succeeded());
+                        .until(() ->
+                                store.commit(
+                                                Transaction.put(
+                                                        Bytes.utf8(entry[0]), Bytes.utf8(entry[1])))
+                                        .succeeded());
             }
         }
         start("server-1");

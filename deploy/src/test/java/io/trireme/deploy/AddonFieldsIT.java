@@ -100,7 +100,8 @@ final class AddonFieldsIT {
                 "pilot",
                 """
                 {"metadata": {"labels": {"controller": "pilot"}}, "webhooks": [
-                 {"name": "mesh.example.com", "failurePolicy": "Fail", "clientConfig": {"caBundle": "bmV3"}}]}""");
+                 {"name": "mesh.example.com", "failurePolicy": "Fail", "clientConfig": {"caBundle": "bmV3"}}]}\
+                """);
         changeByHandAndAwaitTheRepair();
         assertEquals("manifest", field("/metadata/labels/controller"));
         assertEquals(
@@ -115,11 +116,9 @@ final class AddonFieldsIT {
         assertEquals("pilot", field("/metadata/labels/controller"));
         Awaitility.await()
                 .atMost(Duration.ofMinutes(2))
-                .until(
-                        () ->
-                                cluster.addon(0, "list")
-                                        .contains(
-                                                "pilot keeps changing .metadata.labels.controller"));
+                .until(() ->
+                        cluster.addon(0, "list")
+                                .contains("pilot keeps changing .metadata.labels.controller"));
         assertEquals("Fail", field("/webhooks/0/failurePolicy"));
     }
 

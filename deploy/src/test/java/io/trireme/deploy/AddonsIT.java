@@ -62,36 +62,36 @@ final class AddonsIT {
                 write(
                         "shop.yaml",
                         """
-                apiVersion: admissionregistration.k8s.io/v1
-                kind: ValidatingWebhookConfiguration
-                metadata: {name: shop}
-                webhooks:
-                  - name: shop.example.com
-                    admissionReviewVersions: [v1]
-                    sideEffects: None
-                    clientConfig: {service: {namespace: shop, name: absent}}
-                    rules: [{operations: [CREATE], apiGroups: [example.com], apiVersions: [v1], resources: [widgets]}]
-                ---
-                {apiVersion: example.com/v1, kind: Widget, metadata: {name: one}}
-                ---
-                apiVersion: v1
-                kind: PersistentVolumeClaim
-                metadata: {name: data}
-                spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
-                ---
-                {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}}
-                ---
-                apiVersion: apiextensions.k8s.io/v1
-                kind: CustomResourceDefinition
-                metadata: {name: widgets.example.com}
-                spec:
-                  group: example.com
-                  scope: Namespaced
-                  names: {kind: Widget, plural: widgets}
-                  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
-                ---
-                {apiVersion: v1, kind: Namespace, metadata: {name: shop}}
-                """);
+                        apiVersion: admissionregistration.k8s.io/v1
+                        kind: ValidatingWebhookConfiguration
+                        metadata: {name: shop}
+                        webhooks:
+                          - name: shop.example.com
+                            admissionReviewVersions: [v1]
+                            sideEffects: None
+                            clientConfig: {service: {namespace: shop, name: absent}}
+                            rules: [{operations: [CREATE], apiGroups: [example.com], apiVersions: [v1], resources: [widgets]}]
+                        ---
+                        {apiVersion: example.com/v1, kind: Widget, metadata: {name: one}}
+                        ---
+                        apiVersion: v1
+                        kind: PersistentVolumeClaim
+                        metadata: {name: data}
+                        spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+                        ---
+                        {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}}
+                        ---
+                        apiVersion: apiextensions.k8s.io/v1
+                        kind: CustomResourceDefinition
+                        metadata: {name: widgets.example.com}
+                        spec:
+                          group: example.com
+                          scope: Namespaced
+                          names: {kind: Widget, plural: widgets}
+                          versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
+                        ---
+                        {apiVersion: v1, kind: Namespace, metadata: {name: shop}}
+                        """);
         String namespace = "/api/v1/namespaces/shop";
         String claim = namespace + "/persistentvolumeclaims/data";
         String definition = DEFINITIONS + "widgets.example.com";
@@ -182,16 +182,16 @@ final class AddonsIT {
             cluster.create(
                     WEBHOOKS,
                     """
-                metadata: {name: silent}
-                webhooks:
-                  - name: silent.example.com
-                    admissionReviewVersions: [v1]
-                    sideEffects: None
-                    timeoutSeconds: 30
-                    clientConfig: {url: 'https://127.0.0.1:%d'}
-                    objectSelector: {matchLabels: {trireme.io/addon: hanging}}
-                    rules: [{operations: [CREATE], apiGroups: [''], apiVersions: [v1], resources: [configmaps]}]
-                """
+                    metadata: {name: silent}
+                    webhooks:
+                      - name: silent.example.com
+                        admissionReviewVersions: [v1]
+                        sideEffects: None
+                        timeoutSeconds: 30
+                        clientConfig: {url: 'https://127.0.0.1:%d'}
+                        objectSelector: {matchLabels: {trireme.io/addon: hanging}}
+                        rules: [{operations: [CREATE], apiGroups: [''], apiVersions: [v1], resources: [configmaps]}]
+                    """
                             .formatted(silent.getLocalPort()));
             Path broken =
                     write(
@@ -219,13 +219,10 @@ final class AddonsIT {
         assertContains("broken: broken.yaml:6: configmap default/typo: ", cluster.addon(0, "list"));
         assertContains(".dta", cluster.status("broken").at("/findings/0/message").asString());
         eventually()
-                .untilAsserted(
-                        () ->
-                                assertContains(
-                                        "add-on broken has failed",
-                                        cluster.get("/trireme/v1/cluster")
-                                                .path("warnings")
-                                                .toString()));
+                .untilAsserted(() ->
+                        assertContains(
+                                "add-on broken has failed",
+                                cluster.get("/trireme/v1/cluster").path("warnings").toString()));
         cluster.addon(0, "remove", "hanging", "--yes");
     }
 
@@ -251,13 +248,9 @@ final class AddonsIT {
 
         cluster.stop(leader);
         eventually()
-                .until(
-                        () ->
-                                cluster.send(
-                                                "PUT",
-                                                MAPS + "drifting",
-                                                configMap("drifting", "wrong"))
-                                        .success());
+                .until(() ->
+                        cluster.send("PUT", MAPS + "drifting", configMap("drifting", "wrong"))
+                                .success());
         assertTrue(cluster.send("DELETE", MAPS + "large-2", "").success());
 
         eventually()
@@ -275,11 +268,11 @@ final class AddonsIT {
         cluster.create(
                 RBAC + "clusterroles/",
                 """
-            metadata: {name: almost}
-            rules:
-              - {nonResourceURLs: ['*'], verbs: ['*']}
-              - {apiGroups: [''], resources: [secrets, configmaps], verbs: ['*']}
-            """);
+                metadata: {name: almost}
+                rules:
+                  - {nonResourceURLs: ['*'], verbs: ['*']}
+                  - {apiGroups: [''], resources: [secrets, configmaps], verbs: ['*']}
+                """);
         for (String role : List.of("almost", "cluster-admin")) {
             cluster.create(
                     RBAC + "clusterrolebindings/",
@@ -290,21 +283,15 @@ final class AddonsIT {
         String route = "/trireme/v1/addons";
 
         eventually()
-                .until(
-                        () ->
-                                admin.impersonating("cluster-admin")
-                                        .call(ApiCall.get(route))
-                                        .success());
+                .until(() ->
+                        admin.impersonating("cluster-admin").call(ApiCall.get(route)).success());
         eventually()
-                .untilAsserted(
-                        () -> {
-                            var response =
-                                    admin.impersonating("almost").call(call("POST", route, "{}"));
-                            assertEquals(403, response.status());
-                            assertContains(
-                                    "need a cluster administrator",
-                                    new String(response.body(), UTF_8));
-                        });
+                .untilAsserted(() -> {
+                    var response = admin.impersonating("almost").call(call("POST", route, "{}"));
+                    assertEquals(403, response.status());
+                    assertContains(
+                            "need a cluster administrator", new String(response.body(), UTF_8));
+                });
         var almost = admin.impersonating("almost");
         for (String path :
                 List.of(
@@ -343,19 +330,15 @@ final class AddonsIT {
         cluster.addon(
                 0, "enable", "ingress", "--image=example.com/traefik:1", "--yes", "--no-wait");
         eventually()
-                .untilAsserted(
-                        () ->
-                                assertContains(
-                                        "example.com/traefik:1", cluster.get(deployment) + ""));
+                .untilAsserted(() ->
+                        assertContains("example.com/traefik:1", cluster.get(deployment) + ""));
         eventually()
-                .untilAsserted(
-                        () ->
-                                assertContains(
-                                        "203.0.113.7",
-                                        cluster.get(
-                                                                "/api/v1/namespaces/trireme-ingress/services/traefik")
-                                                        .path("status")
-                                                + ""));
+                .untilAsserted(() ->
+                        assertContains(
+                                "203.0.113.7",
+                                cluster.get("/api/v1/namespaces/trireme-ingress/services/traefik")
+                                                .path("status")
+                                        + ""));
         assertContains(
                 "websecure.transport.respondingTimeouts.readTimeout=10m",
                 cluster.get(deployment) + "");
@@ -365,20 +348,18 @@ final class AddonsIT {
         }
         defineGatewayKind("ReferenceGrant", "v1beta1");
         eventually()
-                .untilAsserted(
-                        () ->
-                                assertContains(
-                                        "also has TLSRoute v1, BackendTLSPolicy v1.",
-                                        cluster.addon(0, "list")));
+                .untilAsserted(() ->
+                        assertContains(
+                                "also has TLSRoute v1, BackendTLSPolicy v1.",
+                                cluster.addon(0, "list")));
         assertFalse(cluster.get(deployment).toString().contains("kubernetesGateway"));
         defineGatewayKind("TLSRoute", "v1");
         defineGatewayKind("BackendTLSPolicy", "v1");
 
         eventually()
-                .until(
-                        () ->
-                                cluster.exists(
-                                        "/apis/gateway.networking.k8s.io/v1/gatewayclasses/traefik"));
+                .until(() ->
+                        cluster.exists(
+                                "/apis/gateway.networking.k8s.io/v1/gatewayclasses/traefik"));
         assertContains("kubernetesGateway", cluster.get(deployment).toString());
         cluster.addon(0, "disable", "ingress", "--yes");
         assertFalse(cluster.exists(deployment));
@@ -397,12 +378,12 @@ final class AddonsIT {
         cluster.create(
                 pods,
                 """
-            metadata:
-              name: old
-              finalizers: [example.com/hold]
-              ownerReferences: [{apiVersion: batch/v1, kind: Job, name: check, uid: %s, blockOwnerDeletion: true}]
-            spec: {containers: [{name: c, image: 'app:1'}]}
-            """
+                metadata:
+                  name: old
+                  finalizers: [example.com/hold]
+                  ownerReferences: [{apiVersion: batch/v1, kind: Job, name: check, uid: %s, blockOwnerDeletion: true}]
+                spec: {containers: [{name: c, image: 'app:1'}]}
+                """
                         .formatted(cluster.get(path).at("/metadata/uid")));
         assertContains(
                 "image: Required value",
@@ -460,16 +441,16 @@ final class AddonsIT {
         cluster.create(
                 DEFINITIONS,
                 """
-            metadata:
-              name: %2$s.gateway.networking.k8s.io
-              annotations: {api-approved.kubernetes.io: unapproved}
-            spec:
-              group: gateway.networking.k8s.io
-              scope: Cluster
-              names: {kind: %1$s, plural: %2$s}
-              versions:
-                - {name: %3$s, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
-            """
+                metadata:
+                  name: %2$s.gateway.networking.k8s.io
+                  annotations: {api-approved.kubernetes.io: unapproved}
+                spec:
+                  group: gateway.networking.k8s.io
+                  scope: Cluster
+                  names: {kind: %1$s, plural: %2$s}
+                  versions:
+                    - {name: %3$s, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
+                """
                         .formatted(kind, plural, version));
     }
 

@@ -250,15 +250,14 @@ final class AgentHistoryIT {
 
             await().atMost(LIMIT)
                     .ignoreException(ApiUnreachableException.class)
-                    .until(
-                            () ->
-                                    TimelineReport.parse(
-                                                    agent.context()
-                                                            .client()
-                                                            .call(ApiCall.get(TimelineReport.PATH))
-                                                            .body())
-                                            .filter(report -> report.clusterId().equals("two"))
-                                            .isPresent());
+                    .until(() ->
+                            TimelineReport.parse(
+                                            agent.context()
+                                                    .client()
+                                                    .call(ApiCall.get(TimelineReport.PATH))
+                                                    .body())
+                                    .filter(report -> report.clusterId().equals("two"))
+                                    .isPresent());
         }
     }
 }

@@ -365,21 +365,19 @@ final class AgentIT {
                                 "stringData",
                                 Map.of("auth-extra-groups", "system:bootstrappers:other")));
         await().atMost(LIMIT)
-                .until(
-                        () ->
-                                admin.resource(Secret.class)
-                                        .findCached("kube-system", "bootstrap-token-" + other.id())
-                                        .filter(
-                                                secret ->
-                                                        new String(
-                                                                        Base64.getDecoder()
-                                                                                .decode(
-                                                                                        secret.getData()
-                                                                                                .get(
-                                                                                                        "auth-extra-groups")),
-                                                                        UTF_8)
-                                                                .endsWith("other"))
-                                        .isPresent());
+                .until(() ->
+                        admin.resource(Secret.class)
+                                .findCached("kube-system", "bootstrap-token-" + other.id())
+                                .filter(secret ->
+                                        new String(
+                                                        Base64.getDecoder()
+                                                                .decode(
+                                                                        secret.getData()
+                                                                                .get(
+                                                                                        "auth-extra-groups")),
+                                                        UTF_8)
+                                                .endsWith("other"))
+                                .isPresent());
         new CommandRun()
                 .assertSaid(
                         78,
@@ -429,11 +427,9 @@ final class AgentIT {
                                 .stream()
                                 .map(CertificateSigningRequest::getSpec)
                                 .filter(spec -> spec.getUsername().equals("system:node:rotated"))
-                                .anyMatch(
-                                        spec ->
-                                                recorded.equals(
-                                                        spec.getExtra()
-                                                                .get(NodeClaim.ISSUED_EXTRA))));
+                                .anyMatch(spec ->
+                                        recorded.equals(
+                                                spec.getExtra().get(NodeClaim.ISSUED_EXTRA))));
                 assertWatchDelivers(informer, "after-rotation");
                 server.kill();
                 await().atMost(LIMIT)
@@ -519,12 +515,11 @@ final class AgentIT {
                         .endStatus();
         String uid = admin.resource(Node.class).create(node.build()).getMetadata().getUid();
         await().atMost(LIMIT)
-                .until(
-                        () ->
-                                admin.resource(ConfigMap.class)
-                                        .findCached("kube-system", name + ".node-claim")
-                                        .filter(claim -> claim.getData().containsValue(uid))
-                                        .isPresent());
+                .until(() ->
+                        admin.resource(ConfigMap.class)
+                                .findCached("kube-system", name + ".node-claim")
+                                .filter(claim -> claim.getData().containsValue(uid))
+                                .isPresent());
     }
 
     private static void deleteNode(String name) throws InterruptedException {
@@ -574,11 +569,8 @@ final class AgentIT {
                                     .build());
             assertTrue(configMaps.delete(claim));
             await().atMost(LIMIT)
-                    .until(
-                            () ->
-                                    configMaps
-                                            .findCached("kube-system", "scaled.node-claim")
-                                            .isEmpty());
+                    .until(() ->
+                            configMaps.findCached("kube-system", "scaled.node-claim").isEmpty());
             assertTrue(first.isRevoked());
 
             Files.delete(certificateFile());
@@ -723,10 +715,8 @@ final class AgentIT {
             var first = storedCertificate();
             deleteNode("deleted");
             await().atMost(LIMIT)
-                    .until(
-                            () ->
-                                    whoAmI(agent).has("username")
-                                            && !storedCertificate().equals(first));
+                    .until(() ->
+                            whoAmI(agent).has("username") && !storedCertificate().equals(first));
         }
     }
 

@@ -71,14 +71,13 @@ final class ArchiveIT {
         var recorded = new TreeMap<Long, Map<String, String>>();
         try (var server = Server.start(cluster)) {
             await().atMost(LIMIT)
-                    .until(
-                            () -> {
-                                var status = new CommandRun();
-                                var _ = status.run("status", "--dir=" + old);
-                                return status.out
-                                        .toString()
-                                        .matches("(?s).*newest off-site change: \\d+ s ago.*");
-                            });
+                    .until(() -> {
+                        var status = new CommandRun();
+                        var _ = status.run("status", "--dir=" + old);
+                        return status.out
+                                .toString()
+                                .matches("(?s).*newest off-site change: \\d+ s ago.*");
+                    });
             server.call("POST", SECRETS, "{'metadata':{'name':'s'},'data':{'a':'b2xk'}}");
             for (int i = 0; i < 200; i++) {
                 String name = "m" + random.nextInt(15);
@@ -97,28 +96,24 @@ final class ArchiveIT {
                     run("secrets", "rotate", "--new-key", "--dir=" + old)
                             .contains("keep the old values until they expire"));
             await().atMost(LIMIT)
-                    .until(
-                            () ->
-                                    ArchiveSource.stretches(new ArchiveUrl.Directory(offSite))
-                                                    .getLast()
-                                                    .lastRevision()
-                                            >= recorded.lastKey());
+                    .until(() ->
+                            ArchiveSource.stretches(new ArchiveUrl.Directory(offSite))
+                                            .getLast()
+                                            .lastRevision()
+                                    >= recorded.lastKey());
             Instant written = Instant.now();
             await().atMost(LIMIT)
-                    .untilAsserted(
-                            () -> {
-                                JsonNode status = server.call("GET", ArchiveRoutes.STATUS, "");
-                                for (String field : List.of("/rehearsed", "/offSite/rehearsed")) {
-                                    assertTrue(
-                                            Instant.parse(
-                                                            status.at(field)
-                                                                    .asString(
-                                                                            Instant.EPOCH
-                                                                                    .toString()))
-                                                    .isAfter(written),
-                                            status::toString);
-                                }
-                            });
+                    .untilAsserted(() -> {
+                        JsonNode status = server.call("GET", ArchiveRoutes.STATUS, "");
+                        for (String field : List.of("/rehearsed", "/offSite/rehearsed")) {
+                            assertTrue(
+                                    Instant.parse(
+                                                    status.at(field)
+                                                            .asString(Instant.EPOCH.toString()))
+                                            .isAfter(written),
+                                    status::toString);
+                        }
+                    });
             assertTrue(run("archive", "status", "--dir=" + old).contains("off site, by server-1"));
         }
 
@@ -231,13 +226,9 @@ final class ArchiveIT {
                             "https://" + config.apiBind());
             await().atMost(LIMIT)
                     .ignoreExceptions()
-                    .until(
-                            () ->
-                                    server.call("GET", "/trireme/v1/status", "")
-                                                    .path("ready")
-                                                    .asBoolean()
-                                            && server.call("GET", MAPS, "").path("items").size()
-                                                    > 0);
+                    .until(() ->
+                            server.call("GET", "/trireme/v1/status", "").path("ready").asBoolean()
+                                    && server.call("GET", MAPS, "").path("items").size() > 0);
             return server;
         }
 

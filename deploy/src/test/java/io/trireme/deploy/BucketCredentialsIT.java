@@ -45,15 +45,14 @@ final class BucketCredentialsIT {
                             new SecureRandom(),
                             RunnerStarter.EMBEDDED)) {
                 await().atMost(Duration.ofMinutes(2))
-                        .untilAsserted(
-                                () ->
-                                        run(
-                                                0,
-                                                "without a restart",
-                                                "config",
-                                                "set",
-                                                "archive-url=" + url,
-                                                "--yes"));
+                        .untilAsserted(() ->
+                                run(
+                                        0,
+                                        "without a restart",
+                                        "config",
+                                        "set",
+                                        "archive-url=" + url,
+                                        "--yes"));
                 run(
                         78,
                         "SignatureDoesNotMatch",

@@ -63,11 +63,10 @@ final class BusyCarriersIT {
             var before = store.currentRevision();
             // The last carrier is taken as soon as this write waits for its entry.
             var stuck =
-                    new FutureTask<>(
-                            () -> {
-                                hold(1);
-                                return store.commit(put);
-                            });
+                    new FutureTask<>(() -> {
+                        hold(1);
+                        return store.commit(put);
+                    });
             try {
                 hold(carriers - 1);
                 await().atMost(LIMIT).until(() -> held.getCount() == 1);
@@ -117,13 +116,12 @@ final class BusyCarriersIT {
         var since = Instant.now();
         var leases = new ApiClient(server.dryRuns()).resource(Lease.class);
         await().atMost(LIMIT)
-                .until(
-                        () ->
-                                leases.require("kube-system", "kube-controller-manager")
-                                        .getSpec()
-                                        .getRenewTime()
-                                        .toInstant()
-                                        .isAfter(since));
+                .until(() ->
+                        leases.require("kube-system", "kube-controller-manager")
+                                .getSpec()
+                                .getRenewTime()
+                                .toInstant()
+                                .isAfter(since));
     }
 
     private void hold(int count) {

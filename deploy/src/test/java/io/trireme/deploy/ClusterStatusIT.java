@@ -118,11 +118,10 @@ final class ClusterStatusIT {
         documents.awaitLine(line -> line.at("/writes/p99Millis").asDouble(0) > 0);
 
         stopEndingItsWatches(leader);
-        documents.awaitLine(
-                line ->
-                        !line.at("/leaders/0/server").asString(leader).equals(leader)
-                                && !line.at("/leaders/0/server").isNull()
-                                && server(line, leader).path("role").asString().equals("unknown"));
+        documents.awaitLine(line ->
+                !line.at("/leaders/0/server").asString(leader).equals(leader)
+                        && !line.at("/leaders/0/server").isNull()
+                        && server(line, leader).path("role").asString().equals("unknown"));
         // On a busy machine an election may come before the transfer, so its cause is open.
         JsonNode election =
                 events.awaitLine(
@@ -139,51 +138,41 @@ final class ClusterStatusIT {
         start(leader);
         events.awaitLine(event -> is(event, "quorum-restored"));
         await().atMost(LIMIT)
-                .untilAsserted(
-                        () ->
-                                assertTrue(
-                                        get(leader, EVENTS)
-                                                .path("events")
-                                                .valueStream()
-                                                .anyMatch(
-                                                        event ->
-                                                                event.path("message")
-                                                                        .equals(
-                                                                                election.path(
-                                                                                        "message"))),
-                                        "a restarted server has its peer's history"));
+                .untilAsserted(() ->
+                        assertTrue(
+                                get(leader, EVENTS)
+                                        .path("events")
+                                        .valueStream()
+                                        .anyMatch(event ->
+                                                event.path("message")
+                                                        .equals(election.path("message"))),
+                                "a restarted server has its peer's history"));
     }
 
     private void awaitHealthy(String name) {
         // The first handshake with a starting server can exceed the connect timeout.
         await().atMost(LIMIT)
                 .ignoreExceptions()
-                .untilAsserted(
-                        () -> {
-                            JsonNode document = get(name, CLUSTER);
-                            assertEquals(
-                                    4, document.at("/level/reached").asInt(), document::toString);
-                            assertEquals(1, document.at("/quorum/failuresTolerated").asInt());
-                            assertEquals(3, document.path("leaders").size());
-                            assertEquals(
-                                    "healthy",
-                                    document.at("/verdict/health").asString(),
-                                    document::toString);
-                            assertEquals("any", document.at("/stop/answer").asString());
-                            for (JsonNode server : document.path("servers")) {
-                                assertTrue(server.path("safeToStop").asBoolean(), server::toString);
-                                assertTrue(
-                                        server.path("certificatesExpire").isString(),
-                                        server::toString);
-                            }
-                            for (JsonNode member :
-                                    get(name, "/trireme/v1/members").path("members")) {
-                                assertTrue(
-                                        member.path("index").asLong(0) > 0
-                                                && member.path("lag").isNumber(),
-                                        member::toString);
-                            }
-                        });
+                .untilAsserted(() -> {
+                    JsonNode document = get(name, CLUSTER);
+                    assertEquals(4, document.at("/level/reached").asInt(), document::toString);
+                    assertEquals(1, document.at("/quorum/failuresTolerated").asInt());
+                    assertEquals(3, document.path("leaders").size());
+                    assertEquals(
+                            "healthy",
+                            document.at("/verdict/health").asString(),
+                            document::toString);
+                    assertEquals("any", document.at("/stop/answer").asString());
+                    for (JsonNode server : document.path("servers")) {
+                        assertTrue(server.path("safeToStop").asBoolean(), server::toString);
+                        assertTrue(server.path("certificatesExpire").isString(), server::toString);
+                    }
+                    for (JsonNode member : get(name, "/trireme/v1/members").path("members")) {
+                        assertTrue(
+                                member.path("index").asLong(0) > 0 && member.path("lag").isNumber(),
+                                member::toString);
+                    }
+                });
     }
 
     /** The servers' states for a user who calls only one of them. */
@@ -309,19 +298,18 @@ final class ClusterStatusIT {
         assertEquals(200, stream.status());
         var lines = new CopyOnWriteArrayList<JsonNode>();
         var reader =
-                new FutureTask<Void>(
-                        () -> {
-                            try (stream) {
-                                for (var line = stream.nextLine();
-                                        line.isPresent();
-                                        line = stream.nextLine()) {
-                                    line.filter(bytes -> bytes.length > 0)
-                                            .map(Json::parse)
-                                            .ifPresent(lines::add);
-                                }
-                                return null;
-                            }
-                        });
+                new FutureTask<Void>(() -> {
+                    try (stream) {
+                        for (var line = stream.nextLine();
+                                line.isPresent();
+                                line = stream.nextLine()) {
+                            line.filter(bytes -> bytes.length > 0)
+                                    .map(Json::parse)
+                                    .ifPresent(lines::add);
+                        }
+                        return null;
+                    }
+                });
         Thread.ofVirtual().name("watch-reader").start(reader);
         return new Watch(lines, reader);
     }

@@ -45,7 +45,8 @@ final class CommandConventionsTest {
                     status, console, logs, explain, history, kubeconfig, support-bundle, chaos list,
                     token list, config get, config diff, addon list, upgrade check, operation status,
                     operation watch, store env, store member list, backup list, backup status,
-                    backup verify, certificates status, secrets status, secrets save-recovery-key""");
+                    backup verify, certificates status, secrets status, secrets save-recovery-key\
+                    """);
 
     /** It deletes the pods that it creates. */
     private static final Set<String> WITHOUT_LASTING_CHANGE = names("check");
@@ -55,14 +56,16 @@ final class CommandConventionsTest {
             names(
                     """
                     up, down, logs, image import, init, join, leave, set-address, import, recover,
-                    pki, prepare, store recover, backup restore, chaos run, chaos life, chaos list""");
+                    pki, prepare, store recover, backup restore, chaos run, chaos life, chaos list\
+                    """);
 
     private static final Set<String> IRREVERSIBLE =
             names(
                     """
                     down, leave, recover, upgrade apply, upgrade finish, operation abort,
                     addon remove, addon disable, store member remove, backup purge, secrets rotate,
-                    certificates rotate-ca""");
+                    certificates rotate-ca\
+                    """);
 
     /** Released flags whose format differs from that of their namesakes. Add none. */
     private static final Set<String> RELEASED_EXCEPTIONS =

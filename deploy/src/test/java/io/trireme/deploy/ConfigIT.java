@@ -107,11 +107,10 @@ final class ConfigIT {
     private void plansAPoolOfOneAddress() {
         String pool = "load-balancer-pool=192.0.2.7-192.0.2.7";
         await().atMost(LIMIT)
-                .untilAsserted(
-                        () ->
-                                assertHas(
-                                        "becomes 192.0.2.7-192.0.2.7",
-                                        run(0, "config", "set", pool, "--dry-run")));
+                .untilAsserted(() ->
+                        assertHas(
+                                "becomes 192.0.2.7-192.0.2.7",
+                                run(0, "config", "set", pool, "--dry-run")));
     }
 
     private void rejectsBadInput() throws IOException {
@@ -219,12 +218,9 @@ final class ConfigIT {
         assertHas("without a restart", run(0, "config", "set", setting, "--yes"));
 
         await().atMost(LIMIT)
-                .until(
-                        () ->
-                                new String(
-                                                call(names.getLast(), "/metrics").body(),
-                                                StandardCharsets.UTF_8)
-                                        .contains("automatic_reloads_total{status=\"success\"} 1"));
+                .until(() ->
+                        new String(call(names.getLast(), "/metrics").body(), StandardCharsets.UTF_8)
+                                .contains("automatic_reloads_total{status=\"success\"} 1"));
     }
 
     private void addsACertificateName() throws IOException {

@@ -63,11 +63,10 @@ final class FencedVolumeIT {
             client = new ApiClient(transport);
             String uid;
             try (var _ = open(cluster)) {
-                awaitServer(
-                        () ->
-                                client.resource(ServiceAccount.class)
-                                        .find("default", "default")
-                                        .isPresent());
+                awaitServer(() ->
+                        client.resource(ServiceAccount.class)
+                                .find("default", "default")
+                                .isPresent());
                 createNodesAndVolume();
                 uid = createPod("a");
                 awaitAttachment("a");
@@ -84,13 +83,12 @@ final class FencedVolumeIT {
                     command.err::toString);
 
             try (var _ = open(cluster)) {
-                awaitServer(
-                        () ->
-                                client.resource(Node.class)
-                                        .require("", "a")
-                                        .getStatus()
-                                        .getVolumesInUse()
-                                        .contains(VOLUME.uniqueName()));
+                awaitServer(() ->
+                        client.resource(Node.class)
+                                .require("", "a")
+                                .getStatus()
+                                .getVolumesInUse()
+                                .contains(VOLUME.uniqueName()));
                 assertTrue(
                         FenceDeclaration.of(client.resource(Lease.class).require(LEASE))
                                 .restored());
@@ -117,10 +115,8 @@ final class FencedVolumeIT {
 
     private static void awaitServer(Callable<Boolean> condition) {
         await().atMost(LIMIT)
-                .ignoreExceptionsMatching(
-                        e ->
-                                e instanceof ApiUnreachableException
-                                        || e instanceof ApiClientException)
+                .ignoreExceptionsMatching(e ->
+                        e instanceof ApiUnreachableException || e instanceof ApiClientException)
                 .until(condition);
     }
 
@@ -130,7 +126,8 @@ final class FencedVolumeIT {
                     Node.class,
                     """
                     {'metadata':{'name':'%s','annotations':{'%s':'true'}},
-                     'status':{'conditions':[{'type':'Ready','status':'True'}]}}"""
+                     'status':{'conditions':[{'type':'Ready','status':'True'}]}}\
+                    """
                             .formatted(node, CsiVolumeId.CONTROLLER_MANAGED));
         }
         create(
@@ -140,12 +137,14 @@ final class FencedVolumeIT {
                 PersistentVolume.class,
                 """
                 {'metadata':{'name':'pv'},'spec':{'accessModes':['ReadWriteOnce'],
-                 'capacity':{'storage':'1Gi'},'csi':{'driver':'driver','volumeHandle':'disk'}}}""");
+                 'capacity':{'storage':'1Gi'},'csi':{'driver':'driver','volumeHandle':'disk'}}}\
+                """);
         create(
                 PersistentVolumeClaim.class,
                 """
                 {'metadata':{'namespace':'default','name':'data'},'spec':{'accessModes':['ReadWriteOnce'],
-                 'storageClassName':'','volumeName':'pv','resources':{'requests':{'storage':'1Gi'}}}}""");
+                 'storageClassName':'','volumeName':'pv','resources':{'requests':{'storage':'1Gi'}}}}\
+                """);
     }
 
     /** Returns the uid. A pod moves only if it has a controller, and any object can be that. */
@@ -158,7 +157,8 @@ final class FencedVolumeIT {
                 {'metadata':{'namespace':'default','name':'db','annotations':{'trireme.io/failover':'fenced'},
                  'ownerReferences':[{'apiVersion':'v1','kind':'Namespace','name':'default','uid':'%s','controller':true}]},
                  'spec':{'nodeName':'%s','containers':[{'name':'db','image':'db'}],
-                 'volumes':[{'name':'data','persistentVolumeClaim':{'claimName':'data'}}]}}"""
+                 'volumes':[{'name':'data','persistentVolumeClaim':{'claimName':'data'}}]}}\
+                """
                         .formatted(owner, node));
     }
 
@@ -172,17 +172,16 @@ final class FencedVolumeIT {
 
     private void awaitAttachment(String node) {
         await().atMost(LIMIT)
-                .untilAsserted(
-                        () ->
-                                assertEquals(
-                                        List.of(node),
-                                        client
-                                                .resource(VolumeAttachment.class)
-                                                .list("", ListOptions.ALL)
-                                                .items()
-                                                .stream()
-                                                .map(one -> one.getSpec().getNodeName())
-                                                .toList()));
+                .untilAsserted(() ->
+                        assertEquals(
+                                List.of(node),
+                                client
+                                        .resource(VolumeAttachment.class)
+                                        .list("", ListOptions.ALL)
+                                        .items()
+                                        .stream()
+                                        .map(one -> one.getSpec().getNodeName())
+                                        .toList()));
     }
 
     private <T extends HasMetadata> String create(Class<T> type, String json)

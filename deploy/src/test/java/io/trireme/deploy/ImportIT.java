@@ -79,7 +79,8 @@ final class ImportIT {
                 old.resolve("cred/encryption-config.json"),
                 """
                 {"kind":"EncryptionConfiguration","apiVersion":"apiserver.config.k8s.io/v1","resources":[{"resources":["secrets"],
-                "providers":[{"aescbc":{"keys":[{"name":"aescbckey","secret":"%s"}]}},{"identity":{}}]}]}"""
+                "providers":[{"aescbc":{"keys":[{"name":"aescbckey","secret":"%s"}]}},{"identity":{}}]}]}\
+                """
                         .formatted(Base64.getEncoder().encodeToString(AES_KEY)));
         put("namespaces/default", "Namespace", "name: default", "status: {phase: Active}");
         put(
@@ -130,16 +131,18 @@ final class ImportIT {
         Files.writeString(
                 old.resolve("psa.yaml"),
                 """
-    apiVersion: apiserver.config.k8s.io/v1
-    kind: AdmissionConfiguration
-    plugins:
-    - name: PodSecurity
-      configuration: {apiVersion: pod-security.admission.config.k8s.io/v1, kind: PodSecurityConfiguration, defaults: {enforce: baseline}}""");
+                apiVersion: apiserver.config.k8s.io/v1
+                kind: AdmissionConfiguration
+                plugins:
+                - name: PodSecurity
+                  configuration: {apiVersion: pod-security.admission.config.k8s.io/v1, kind: PodSecurityConfiguration, defaults: {enforce: baseline}}\
+                """);
         put(
                 "minions/server",
                 "Node",
                 """
-    name: server, annotations: {k3s.io/node-args: '["server","--kube-apiserver-arg","admission-control-config-file=/var/lib/rancher/k3s/server/psa.yaml"]'}""",
+                name: server, annotations: {k3s.io/node-args: '["server","--kube-apiserver-arg","admission-control-config-file=/var/lib/rancher/k3s/server/psa.yaml"]'}\
+                """,
                 "");
     }
 
@@ -252,10 +255,8 @@ final class ImportIT {
                 var pod = client()) {
             await().atMost(Duration.ofMinutes(2))
                     .ignoreExceptions()
-                    .until(
-                            () ->
-                                    get(admin, "https://" + config.apiBind() + "/readyz")
-                                            .equals("ok"));
+                    .until(() ->
+                            get(admin, "https://" + config.apiBind() + "/readyz").equals("ok"));
             assertObjects(admin, api);
             assertPodSecurityIsEnforced(admin, api);
             for (String token :
@@ -296,7 +297,8 @@ final class ImportIT {
     private static void assertPodSecurityIsEnforced(HttpClient admin, String api) throws Exception {
         String pod =
                 """
-    {"metadata":{"name":"a"},"spec":{"hostPID":true,"serviceAccountName":"app","containers":[{"name":"a","image":"a"}]}}""";
+                {"metadata":{"name":"a"},"spec":{"hostPID":true,"serviceAccountName":"app","containers":[{"name":"a","image":"a"}]}}\
+                """;
         var create =
                 HttpRequest.newBuilder(URI.create(api + "namespaces/default/pods"))
                         .header("Content-Type", "application/json")
@@ -330,7 +332,8 @@ final class ImportIT {
         String claims =
                 """
                 {"iss":"%1$s","aud":["%1$s","k3s"],"sub":"system:serviceaccount:default:app","iat":1,"nbf":1,"exp":9999999999,
-                "kubernetes.io":{"namespace":"default","serviceaccount":{"name":"app","uid":"app-uid"}}}"""
+                "kubernetes.io":{"namespace":"default","serviceaccount":{"name":"app","uid":"app-uid"}}}\
+                """
                         .formatted("https://kubernetes.default.svc.cluster.local");
         String text =
                 base64.encodeToString(header.getBytes(UTF_8))

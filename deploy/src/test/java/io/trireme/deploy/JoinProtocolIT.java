@@ -156,12 +156,9 @@ final class JoinProtocolIT {
                                 .addToStringData("expiration", "2999-01-01T00:00:00Z")
                                 .build());
         await().atMost(LIMIT)
-                .untilAsserted(
-                        () ->
-                                assertRejected(
-                                        403,
-                                        "cannot join a server",
-                                        () -> stranger.setup(token, request)));
+                .untilAsserted(() ->
+                        assertRejected(
+                                403, "cannot join a server", () -> stranger.setup(token, request)));
 
         run("token", "revoke", token.text());
         await().atMost(LIMIT)
@@ -230,12 +227,11 @@ final class JoinProtocolIT {
                                         .endStatus()
                                         .build());
         await().atMost(LIMIT)
-                .untilAsserted(
-                        () ->
-                                assertRejected(
-                                        409,
-                                        "has a node taken at 192.0.2.99",
-                                        () -> stranger.check(token, machine("taken", ""))));
+                .untilAsserted(() ->
+                        assertRejected(
+                                409,
+                                "has a node taken at 192.0.2.99",
+                                () -> stranger.check(token, machine("taken", ""))));
         var reinstalled = new JoinApi.Machine("taken", "192.0.2.99", false, "");
         assertRejected(409, "token create --node taken", () -> stranger.check(token, reinstalled));
         var checked = stranger.check(create("--worker", "--node=taken"), reinstalled);
@@ -269,18 +265,17 @@ final class JoinProtocolIT {
         String key = "jws-kubeconfig-" + create("--worker").bootstrap().id();
         await().atMost(LIMIT)
                 .ignoreExceptions()
-                .untilAsserted(
-                        () -> {
-                            var data =
-                                    stranger.api()
-                                            .resource(ConfigMap.class)
-                                            .require("kube-public", "cluster-info")
-                                            .getData();
-                            assertTrue(data.containsKey(key), data::toString);
-                            assertTrue(
-                                    data.get("kubeconfig").contains("https://" + config.apiBind()),
-                                    data::toString);
-                        });
+                .untilAsserted(() -> {
+                    var data =
+                            stranger.api()
+                                    .resource(ConfigMap.class)
+                                    .require("kube-public", "cluster-info")
+                                    .getData();
+                    assertTrue(data.containsKey(key), data::toString);
+                    assertTrue(
+                            data.get("kubeconfig").contains("https://" + config.apiBind()),
+                            data::toString);
+                });
     }
 
     @Test

@@ -33,13 +33,13 @@ final class KeyRotationIT {
     private static final String SECRETS = "/api/v1/namespaces/default/secrets";
     private static final String PROVIDERS =
             """
-    apiVersion: apiserver.config.k8s.io/v1
-    kind: EncryptionConfiguration
-    resources:
-    - resources: [secrets]
-      providers:
-      - aesgcm: {keys: [{name: one, secret: "%s"}]}
-    """
+            apiVersion: apiserver.config.k8s.io/v1
+            kind: EncryptionConfiguration
+            resources:
+            - resources: [secrets]
+              providers:
+              - aesgcm: {keys: [{name: one, secret: "%s"}]}
+            """
                     .formatted(EncryptionKey.generate().base64());
 
     @TempDir private Path root;
@@ -62,11 +62,10 @@ final class KeyRotationIT {
         String early;
         try (var server = ArchiveIT.Server.start(cluster)) {
             await().atMost(LIMIT)
-                    .until(
-                            () ->
-                                    server.call("GET", ArchiveRoutes.STATUS, "")
-                                            .at("/offSite/newest")
-                                            .isString());
+                    .until(() ->
+                            server.call("GET", ArchiveRoutes.STATUS, "")
+                                    .at("/offSite/newest")
+                                    .isString());
             server.call("POST", "/api/v1/nodes", "{'metadata':{'name':'production'}}");
             early =
                     "--to-revision="

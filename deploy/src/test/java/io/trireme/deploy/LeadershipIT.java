@@ -142,15 +142,14 @@ final class LeadershipIT {
     @Test
     void leadersAndMembersAreTold() throws InterruptedException {
         await().atMost(LIMIT)
-                .until(
-                        () ->
-                                get("/trireme/v1/leaders")
-                                                .path("roles")
-                                                .valueStream()
-                                                .filter(one -> !one.path("token").isNull())
-                                                .filter(one -> !one.path("leader").isNull())
-                                                .count()
-                                        == 2);
+                .until(() ->
+                        get("/trireme/v1/leaders")
+                                        .path("roles")
+                                        .valueStream()
+                                        .filter(one -> !one.path("token").isNull())
+                                        .filter(one -> !one.path("leader").isNull())
+                                        .count()
+                                == 2);
         var leaders = get("/trireme/v1/leaders");
         assertEquals("server-1", leaders.at("/store/leader").asString());
         assertTrue(leaders.path("quorum").asBoolean());
@@ -189,11 +188,8 @@ final class LeadershipIT {
                         // Without labels and what is summed by; what is left of that form and no
                         // function is a metric.
                         .map(rule -> rule.group(1).replaceAll("\\{[^}]*}|by \\([^)]*\\)", ""))
-                        .flatMap(
-                                rule ->
-                                        Pattern.compile("\\b[a-z]+_\\w+\\b(?!\\()")
-                                                .matcher(rule)
-                                                .results())
+                        .flatMap(rule ->
+                                Pattern.compile("\\b[a-z]+_\\w+\\b(?!\\()").matcher(rule).results())
                         .map(MatchResult::group)
                         .collect(toCollection(TreeSet::new));
         assertTrue(named.contains("etcd_server_has_leader"), named.toString());

@@ -28,12 +28,8 @@ final class NoticesIT {
                         .collect(Collectors.joining("|", "(", ")-\\d.*"));
         var own =
                 Surface.artifacts(Path.of("..")).stream()
-                        .map(
-                                id ->
-                                        id.replaceFirst(".*:", "")
-                                                + "-"
-                                                + TriremeRelease.VERSION
-                                                + ".jar")
+                        .map(id ->
+                                id.replaceFirst(".*:", "") + "-" + TriremeRelease.VERSION + ".jar")
                         .toList();
         try (var jars = Files.list(LIB)) {
             assertEquals(

@@ -91,15 +91,10 @@ final class OldServerDryRunIT {
         assertEquals(
                 expected,
                 members.valueStream()
-                        .map(
-                                one ->
-                                        one.path("name").asString()
-                                                + one.path("peer")
-                                                        .asString()
-                                                        .replace("127.0.0.1:", "=")
-                                                + (one.path("learner").asBoolean()
-                                                        ? "(learner)"
-                                                        : ""))
+                        .map(one ->
+                                one.path("name").asString()
+                                        + one.path("peer").asString().replace("127.0.0.1:", "=")
+                                        + (one.path("learner").asBoolean() ? "(learner)" : ""))
                         .collect(Collectors.joining(" ")));
     }
 

@@ -131,11 +131,10 @@ final class PreparedClusterIT {
                             "second", "127.0.0.2", false, token.serverProof().orElseThrow());
             await().atMost(LIMIT)
                     .ignoreException(ApiClientException.class)
-                    .untilAsserted(
-                            () ->
-                                    assertEquals(
-                                            SharedSecrets.read(config.pkiDir()).files(),
-                                            joining.setup(token, machine).secrets()));
+                    .untilAsserted(() ->
+                            assertEquals(
+                                    SharedSecrets.read(config.pkiDir()).files(),
+                                    joining.setup(token, machine).secrets()));
         }
     }
 

@@ -74,15 +74,14 @@ final class RecoverIT {
     private static void requireValue(Store store, String value) {
         await().atMost(Duration.ofMinutes(1))
                 .ignoreExceptionsInstanceOf(StoreException.class)
-                .untilAsserted(
-                        () ->
-                                assertEquals(
-                                        value,
-                                        ((RangeOutcome.Found) store.range(RangeRequest.of(KEY)))
-                                                .entries()
-                                                .getFirst()
-                                                .value()
-                                                .toUtf8()));
+                .untilAsserted(() ->
+                        assertEquals(
+                                value,
+                                ((RangeOutcome.Found) store.range(RangeRequest.of(KEY)))
+                                        .entries()
+                                        .getFirst()
+                                        .value()
+                                        .toUtf8()));
     }
 
     @Test

@@ -60,13 +60,13 @@ final class RecoveryKeyIT {
                 + Files.writeString(
                         machine.resolve("server.yaml"),
                         """
-                name: new
-                cluster-id: another
-                data-dir: %1$s/store
-                pki-dir: %1$s/pki
-                members: {new: "192.0.2.7:2380"}
-                api-bind: 0.0.0.0:6443
-                """
+                        name: new
+                        cluster-id: another
+                        data-dir: %1$s/store
+                        pki-dir: %1$s/pki
+                        members: {new: "192.0.2.7:2380"}
+                        api-bind: 0.0.0.0:6443
+                        """
                                 .formatted(machine));
     }
 

@@ -222,10 +222,8 @@ final class ReleasedDataIT {
             node.forEach(item -> paths.addAll(fields(path + "[]", item)));
         }
         node.properties()
-                .forEach(
-                        field ->
-                                paths.addAll(
-                                        fields(path + "." + field.getKey(), field.getValue())));
+                .forEach(field ->
+                        paths.addAll(fields(path + "." + field.getKey(), field.getValue())));
         return paths;
     }
 

@@ -159,23 +159,21 @@ final class RemoteAdministrationIT {
         assertEquals(run("--dir=" + cluster.folder(), "store member list"), members);
         for (String name : List.of("server-2", "server-1")) {
             await().atMost(LIMIT)
-                    .untilAsserted(
-                            () ->
-                                    assertEquals(
-                                            name,
-                                            run(admin, "store move-leader " + name)
-                                                    .path("previousLeader")
-                                                    .asString()));
+                    .untilAsserted(() ->
+                            assertEquals(
+                                    name,
+                                    run(admin, "store move-leader " + name)
+                                            .path("previousLeader")
+                                            .asString()));
         }
         servers.removeLast().close();
         await().atMost(LIMIT)
-                .untilAsserted(
-                        () ->
-                                fails(
-                                        1,
-                                        "would not form a quorum after this change; nothing was changed",
-                                        admin,
-                                        "store member remove server-2 --dry-run"));
+                .untilAsserted(() ->
+                        fails(
+                                1,
+                                "would not form a quorum after this change; nothing was changed",
+                                admin,
+                                "store member remove server-2 --dry-run"));
 
         assertEquals(2, run(admin, "store member remove server-3").path("members").size());
         createAndDeleteConfigMap();
@@ -302,11 +300,9 @@ final class RemoteAdministrationIT {
                                 issued.key().getBytes(UTF_8));
         String flag = "--kubeconfig=" + Files.writeString(directory.resolve(user), text);
         await().atMost(LIMIT)
-                .untilAsserted(
-                        () ->
-                                assertEquals(
-                                        NAMES.size(),
-                                        run(flag, "backup list").path("servers").size()));
+                .untilAsserted(() ->
+                        assertEquals(
+                                NAMES.size(), run(flag, "backup list").path("servers").size()));
         return flag;
     }
 

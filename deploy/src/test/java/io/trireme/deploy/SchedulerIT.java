@@ -67,15 +67,15 @@ final class SchedulerIT {
                 Files.writeString(
                         directory.resolve("scheduler.yaml"),
                         """
-                apiVersion: kubescheduler.config.k8s.io/v1
-                kind: KubeSchedulerConfiguration
-                profiles:
-                - schedulerName: default-scheduler
-                - {schedulerName: tolerant, plugins: {multiPoint: {disabled: [{name: TaintToleration}]}}}
-                extenders:
-                - {urlPrefix: "http://127.0.0.1:%d", filterVerb: filter, nodeCacheCapable: true,
-                   managedResources: [{name: a.example/licence, ignoredByScheduler: true}]}
-                """
+                        apiVersion: kubescheduler.config.k8s.io/v1
+                        kind: KubeSchedulerConfiguration
+                        profiles:
+                        - schedulerName: default-scheduler
+                        - {schedulerName: tolerant, plugins: {multiPoint: {disabled: [{name: TaintToleration}]}}}
+                        extenders:
+                        - {urlPrefix: "http://127.0.0.1:%d", filterVerb: filter, nodeCacheCapable: true,
+                           managedResources: [{name: a.example/licence, ignoredByScheduler: true}]}
+                        """
                                 .formatted(extender.getAddress().getPort()));
         server =
                 EmbeddedControlPlane.open(
@@ -195,28 +195,27 @@ final class SchedulerIT {
     @Test
     void explainNamesWhatWouldMakeThePodFit() {
         await().atMost(LIMIT)
-                .untilAsserted(
-                        () ->
-                                assertEquals(
-                                        """
-                Pod default/big is pending.
-                It fits on 0 of 2 nodes (profile default-scheduler).
+                .untilAsserted(() ->
+                        assertEquals(
+                                """
+                                Pod default/big is pending.
+                                It fits on 0 of 2 nodes (profile default-scheduler).
 
-                NODES   ONLY REASON ON   PLUGIN             REASON
-                2       1                TaintToleration    node(s) had untolerated taint(s)
-                1       0                NodeResourcesFit   Insufficient cpu
+                                NODES   ONLY REASON ON   PLUGIN             REASON
+                                2       1                TaintToleration    node(s) had untolerated taint(s)
+                                1       0                NodeResourcesFit   Insufficient cpu
 
-                large
-                  TaintToleration: node(s) had untolerated taint(s)
-                    -> tolerate the taint team=ml:NoSchedule
+                                large
+                                  TaintToleration: node(s) had untolerated taint(s)
+                                    -> tolerate the taint team=ml:NoSchedule
 
-                small
-                  TaintToleration: node(s) had untolerated taint(s)
-                    -> tolerate the taint team=ml:NoSchedule
-                  NodeResourcesFit: Insufficient cpu
-                    -> needs a node with more cpu: requests 1500m, and 1 is allocatable
-                """,
-                                        output(explain("big"))));
+                                small
+                                  TaintToleration: node(s) had untolerated taint(s)
+                                    -> tolerate the taint team=ml:NoSchedule
+                                  NodeResourcesFit: Insufficient cpu
+                                    -> needs a node with more cpu: requests 1500m, and 1 is allocatable
+                                """,
+                                output(explain("big"))));
     }
 
     @Test
@@ -261,11 +260,10 @@ final class SchedulerIT {
                         .readTree(get("/openapi/v3/trireme/v1"))
                         .at("/components/schemas/io.trireme.v1.NodeLoss/properties");
         Map.of("", "", "/quorum", "/quorum/properties", "/pods/0", "/pods/items/properties")
-                .forEach(
-                        (part, described) ->
-                                assertEquals(
-                                        Set.copyOf(schema.at(described).propertyNames()),
-                                        Set.copyOf(loss.at(part).propertyNames())));
+                .forEach((part, described) ->
+                        assertEquals(
+                                Set.copyOf(schema.at(described).propertyNames()),
+                                Set.copyOf(loss.at(part).propertyNames())));
         new CommandRun()
                 .assertSaid(
                         1, "nodes \"absent\" not found", "explain", "node", "absent", kubeconfig);

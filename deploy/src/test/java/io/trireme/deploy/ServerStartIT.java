@@ -130,11 +130,9 @@ final class ServerStartIT {
             var request = HttpRequest.newBuilder(URI.create("https://" + api + "/readyz")).build();
             await().atMost(LIMIT)
                     .ignoreExceptionsMatching(e -> e instanceof IOException)
-                    .until(
-                            () ->
-                                    http.send(request, HttpResponse.BodyHandlers.discarding())
-                                                    .statusCode()
-                                            == 200);
+                    .until(() ->
+                            http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode()
+                                    == 200);
         }
     }
 

@@ -72,10 +72,8 @@ final class SetAddressIT {
             stores.values().forEach(SetAddressIT::awaitWrite);
             String leader =
                     names.stream()
-                            .filter(
-                                    name ->
-                                            stores.get(name).status().role()
-                                                    == StoreStatus.Role.LEADER)
+                            .filter(name ->
+                                    stores.get(name).status().role() == StoreStatus.Role.LEADER)
                             .findFirst()
                             .orElseThrow();
             var others = names.stream().filter(name -> !name.equals(leader)).toList();

@@ -96,17 +96,16 @@ final class SilentLeaderIT {
     private static void moveLeaseToFirstServer(ResourceClient<Lease> leases) {
         await().atMost(LIMIT)
                 .ignoreExceptions()
-                .until(
-                        () -> {
-                            Lease lease = find(leases).orElseThrow();
-                            var spec = lease.getSpec();
-                            boolean renewed = !spec.getRenewTime().equals(spec.getAcquireTime());
-                            boolean moved = holder(lease).equals("server-1");
-                            if (renewed && !moved) {
-                                leases.delete(lease);
-                            }
-                            return renewed && moved;
-                        });
+                .until(() -> {
+                    Lease lease = find(leases).orElseThrow();
+                    var spec = lease.getSpec();
+                    boolean renewed = !spec.getRenewTime().equals(spec.getAcquireTime());
+                    boolean moved = holder(lease).equals("server-1");
+                    if (renewed && !moved) {
+                        leases.delete(lease);
+                    }
+                    return renewed && moved;
+                });
     }
 
     private static Optional<Lease> find(ResourceClient<Lease> leases) throws InterruptedException {

@@ -74,12 +74,11 @@ final class StalledLeadersIT {
                                 Membership.discovery(config, tls, StatusReader.TIMEOUT),
                                 StatusReader.TIMEOUT)) {
             eventually()
-                    .until(
-                            () ->
-                                    api.call(
-                                                    ApiCall.get(
-                                                            "/api/v1/namespaces/default/serviceaccounts/default"))
-                                            .success());
+                    .until(() ->
+                            api.call(
+                                            ApiCall.get(
+                                                    "/api/v1/namespaces/default/serviceaccounts/default"))
+                                    .success());
             for (String role : BROKEN) {
                 send(api, "PATCH", ROLES + role, ONLY_LEASES);
             }
@@ -107,10 +106,9 @@ final class StalledLeadersIT {
                             () -> Diagnosis.of(status.readWithAvailability()).problemText(),
                             text ->
                                     text.lines()
-                                            .allMatch(
-                                                    line ->
-                                                            line.matches(
-                                                                    "node n is not Ready.*| +trireme .*")));
+                                            .allMatch(line ->
+                                                    line.matches(
+                                                            "node n is not Ready.*| +trireme .*")));
         }
     }
 

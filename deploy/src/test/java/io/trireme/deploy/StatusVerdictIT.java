@@ -28,15 +28,14 @@ final class StatusVerdictIT {
         cluster.processes().register(ClusterProcesses.BALANCER, ProcessHandle.current());
         try (var server = ArchiveIT.Server.start(cluster)) {
             await().atMost(LIMIT)
-                    .untilAsserted(
-                            () -> {
-                                JsonNode status = assertShows(server, "Healthy", 0);
-                                assertTrue(
-                                        status.path("nextLevelNeeds")
-                                                .asString()
-                                                .startsWith("Level 1 needs a copy"),
-                                        status::toString);
-                            });
+                    .untilAsserted(() -> {
+                        JsonNode status = assertShows(server, "Healthy", 0);
+                        assertTrue(
+                                status.path("nextLevelNeeds")
+                                        .asString()
+                                        .startsWith("Level 1 needs a copy"),
+                                status::toString);
+                    });
 
             server.call("POST", "/api/v1/nodes", "{'metadata':{'name':'without-agent'}}");
 

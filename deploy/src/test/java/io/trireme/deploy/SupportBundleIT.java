@@ -95,13 +95,9 @@ final class SupportBundleIT {
             assertHas(files, "cluster/pods.tsv", "web\t0/1");
             assertHas(files, "cluster/nodes.json", "n1");
             assertHas(files, "cluster/warnings.tsv", "an ordinary warning");
-            files.forEach(
-                    (name, text) ->
-                            secrets.forEach(
-                                    secret ->
-                                            assertFalse(
-                                                    text.contains(secret),
-                                                    () -> name + " has " + secret)));
+            files.forEach((name, text) ->
+                    secrets.forEach(secret ->
+                            assertFalse(text.contains(secret), () -> name + " has " + secret)));
         }
     }
 

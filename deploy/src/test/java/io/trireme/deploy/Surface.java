@@ -67,11 +67,10 @@ final class Surface {
         var members = new ArrayList<String>();
         mentioned.addAll(List.of(type.getClasses()));
         Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
-                .filter(
-                        parent ->
-                                parent != Object.class
-                                        && parent != Record.class
-                                        && Modifier.isPublic(parent.getModifiers()))
+                .filter(parent ->
+                        parent != Object.class
+                                && parent != Record.class
+                                && Modifier.isPublic(parent.getModifiers()))
                 .forEach(parent -> members.add("is " + parent.getName()));
         for (var field : type.getFields()) {
             members.add(field.getName() + ": " + field.getType().getTypeName());

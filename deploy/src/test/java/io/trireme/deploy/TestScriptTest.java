@@ -63,7 +63,8 @@ final class TestScriptTest {
                   *lane.others.skip*surefire:test) exec maven/unit ;;
                   *lane.others.skip*) exec maven/clusters ;;
                   *) exec maven/others "$@" ;;
-                esac""");
+                esac\
+                """);
         program("maven/format", SUCCESS);
         program("maven/clusters", PASSING);
         program("maven/others", PASSING);
@@ -94,7 +95,8 @@ final class TestScriptTest {
                 \tat io.trireme.Frame
                 Caused by: java.io.IOException: disk full
                 [ERROR] Tests run: 3, Failures: 1, Errors: 1, Skipped: 0
-                [ERROR] Failed to execute goal'""");
+                [ERROR] Failed to execute goal'\
+                """);
         String output = run(1, "9 passed, 2 failed, 2 skipped");
         assertContains(
                 output,
@@ -154,7 +156,8 @@ final class TestScriptTest {
                 mkdir -p a/target/reports && cd a/target/reports
                 echo '<skipped message="no recordings"/>' >TEST-a.ReplayTest.xml
                 touch -t 209901010000 TEST-a.ReplayTest.xml
-                exit 3""");
+                exit 3\
+                """);
         Files.writeString(clone.resolve("a/src/test/MountTest.java"), "@Tag(\"root\")");
         Files.writeString(clone.resolve("a/src/test/PlainTest.java"), "");
         assertContains(

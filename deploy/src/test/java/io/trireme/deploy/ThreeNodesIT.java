@@ -180,11 +180,10 @@ final class ThreeNodesIT {
         try {
             await().atMost(LIMIT)
                     .ignoreExceptionsMatching(e -> e instanceof IOException)
-                    .until(
-                            () -> {
-                                assertAllAlive();
-                                return request(tls, api, "GET", "/readyz", "").statusCode() == 200;
-                            });
+                    .until(() -> {
+                        assertAllAlive();
+                        return request(tls, api, "GET", "/readyz", "").statusCode() == 200;
+                    });
         } catch (ConditionTimeoutException e) {
             throw new AssertionError(log(index), e);
         }

@@ -44,14 +44,13 @@ final class TriremeCommandTest {
     void aCommandThatIsBuiltAloneHasTheSameUsage() {
         Trireme.commandLine()
                 .getSubcommands()
-                .forEach(
-                        (name, command) ->
-                                assertEquals(
-                                        command.getUsageMessage(),
-                                        Trireme.commandLineFor(name)
-                                                .getSubcommands()
-                                                .get(name)
-                                                .getUsageMessage()));
+                .forEach((name, command) ->
+                        assertEquals(
+                                command.getUsageMessage(),
+                                Trireme.commandLineFor(name)
+                                        .getSubcommands()
+                                        .get(name)
+                                        .getUsageMessage()));
     }
 
     @Test

@@ -287,11 +287,9 @@ final class UndeleteIT {
                 "{metadata: {name: none}, spec: {hard: {count/parrots.zoo.test: '0'}}}");
 
         assertTrue(trireme(0, "history", "pr", "polly", "-n", "zoo").contains("-  words: 3"));
-        eventually(
-                () ->
-                        trireme(1, "undelete", "crd", "parrots.zoo.test", "--yes", "--timeout=1s")
-                                .matches(
-                                        "(?s).*failed +parrots.zoo.test zoo/polly: [^\n]*quota.*"));
+        eventually(() ->
+                trireme(1, "undelete", "crd", "parrots.zoo.test", "--yes", "--timeout=1s")
+                        .matches("(?s).*failed +parrots.zoo.test zoo/polly: [^\n]*quota.*"));
         delete(core + "/resourcequotas/none");
         String second = trireme(0, "undelete", "crd", "parrots.zoo.test", "--yes");
 
@@ -392,14 +390,13 @@ final class UndeleteIT {
         send("DELETE", core, "application/json", "{}");
         var command = new CommandRun();
         var undelete =
-                new FutureTask<>(
-                        () ->
-                                command.run(
-                                        "undelete",
-                                        "ns",
-                                        "slow",
-                                        "--yes",
-                                        "--kubeconfig=" + kubernetes.kubeconfig()));
+                new FutureTask<>(() ->
+                        command.run(
+                                "undelete",
+                                "ns",
+                                "slow",
+                                "--yes",
+                                "--kubeconfig=" + kubernetes.kubeconfig()));
 
         Thread.startVirtualThread(undelete);
         eventually(() -> command.out.toString().contains("wait      configmaps slow/held"));
@@ -459,12 +456,11 @@ final class UndeleteIT {
                 RBAC + "/clusterrolebindings",
                 "{metadata: {name: %1$s}, roleRef: {kind: ClusterRole, name: %1$s}, subjects: [{kind: User, name: %1$s}]}"
                         .formatted(user));
-        eventually(
-                () ->
-                        new ApiClient(transport)
-                                .impersonating(user)
-                                .call(ApiCall.get("/trireme/v1/history"))
-                                .success());
+        eventually(() ->
+                new ApiClient(transport)
+                        .impersonating(user)
+                        .call(ApiCall.get("/trireme/v1/history"))
+                        .success());
     }
 
     /** Runs a command, which must end with the code, and returns all that it printed. */

@@ -286,9 +286,8 @@ public final class LeaderElector implements AutoCloseable {
      */
     private boolean exits() {
         return Arrays.stream(thread.getStackTrace())
-                .anyMatch(
-                        call ->
-                                call.getClassName().equals(Runtime.class.getName())
-                                        && call.getMethodName().equals("exit"));
+                .anyMatch(call ->
+                        call.getClassName().equals(Runtime.class.getName())
+                                && call.getMethodName().equals("exit"));
     }
 }

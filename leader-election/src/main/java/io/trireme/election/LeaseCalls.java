@@ -53,11 +53,10 @@ final class LeaseCalls {
         String namespace = config.namespace();
         String name = config.leaseName();
         var call =
-                start(
-                        () ->
-                                read.fresh()
-                                        ? leases.find(namespace, name)
-                                        : leases.findCached(namespace, name));
+                start(() ->
+                        read.fresh()
+                                ? leases.find(namespace, name)
+                                : leases.findCached(namespace, name));
         try {
             var lease = answer(call, read.giveUpAt());
             election.read(lease, System.nanoTime());

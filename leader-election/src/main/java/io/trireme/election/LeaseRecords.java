@@ -37,10 +37,8 @@ final class LeaseRecords {
     static Lease withCause(Lease taken, Optional<TakeoverCause> cause) {
         var metadata = new LeaseBuilder(taken).editMetadata();
         metadata.removeFromAnnotations(TakeoverCause.ANNOTATION);
-        cause.ifPresent(
-                one ->
-                        metadata.addToAnnotations(
-                                TakeoverCause.ANNOTATION, one.annotation(holder(taken))));
+        cause.ifPresent(one ->
+                metadata.addToAnnotations(TakeoverCause.ANNOTATION, one.annotation(holder(taken))));
         return metadata.endMetadata().build();
     }
 

@@ -56,11 +56,10 @@ class ElectionSimulationTest {
         private final long seed;
         private final Random random;
         private final PriorityQueue<Event> events =
-                new PriorityQueue<>(
-                        (a, b) ->
-                                a.at() != b.at()
-                                        ? Long.compare(a.at(), b.at())
-                                        : Long.compare(a.order(), b.order()));
+                new PriorityQueue<>((a, b) ->
+                        a.at() != b.at()
+                                ? Long.compare(a.at(), b.at())
+                                : Long.compare(a.order(), b.order()));
         private final List<Candidate> candidates = new ArrayList<>();
         private final List<String> trace = new ArrayList<>();
         private long now;

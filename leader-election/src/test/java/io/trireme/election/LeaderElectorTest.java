@@ -284,10 +284,9 @@ class LeaderElectorTest {
         var first = candidate("s1", 1);
         await().until(() -> first.fences.size() == 1);
 
-        server.intercept(
-                _ -> {
-                    throw ApiUnreachableException.outcomeUnknown("cut off", new IOException());
-                });
+        server.intercept(_ -> {
+            throw ApiUnreachableException.outcomeUnknown("cut off", new IOException());
+        });
         await().until(() -> first.stops.size() == 1);
         assertFalse(first.elector.leadership().leading());
         server.clearInterceptors();
@@ -301,10 +300,9 @@ class LeaderElectorTest {
         var first = candidate("s1", 1);
         await().until(() -> first.fences.size() == 1);
 
-        server.intercept(
-                _ -> {
-                    throw new StackOverflowError("on purpose");
-                });
+        server.intercept(_ -> {
+            throw new StackOverflowError("on purpose");
+        });
         await().until(() -> first.stops.size() == 1);
         assertFalse(first.elector.leadership().leading());
         server.clearInterceptors();
@@ -317,14 +315,13 @@ class LeaderElectorTest {
         var first = candidate("s1", 1);
         await().until(() -> first.fences.size() == 1);
 
-        server.intercept(
-                _ -> {
-                    try {
-                        new CountDownLatch(1).await();
-                    } catch (InterruptedException _) {
-                        Thread.currentThread().interrupt();
-                    }
-                });
+        server.intercept(_ -> {
+            try {
+                new CountDownLatch(1).await();
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        });
 
         await().until(() -> first.stops.size() == 1);
     }

@@ -40,10 +40,8 @@ class LeaseCallsTest {
     private long warnings() {
         String thread = Thread.currentThread().getName();
         return List.copyOf(logged.list).stream()
-                .filter(
-                        line ->
-                                line.getLevel().equals(Level.WARN)
-                                        && line.getThreadName().equals(thread))
+                .filter(line ->
+                        line.getLevel().equals(Level.WARN) && line.getThreadName().equals(thread))
                 .count();
     }
 

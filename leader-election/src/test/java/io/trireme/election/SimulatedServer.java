@@ -78,11 +78,10 @@ final class SimulatedServer {
 
     /** Someone annotates the Lease: another version, the same fence. */
     void annotate() {
-        lease().ifPresent(
-                        lease -> {
-                            revision++;
-                            store(lease);
-                        });
+        lease().ifPresent(lease -> {
+            revision++;
+            store(lease);
+        });
     }
 
     /** A term that begins with another token than its holder's can write nothing. */

@@ -47,13 +47,12 @@ public record Transaction(List<Compare> compares, List<Operation> then, List<Ope
     /** Returns whether any branch, including those of nested transactions, puts a key. */
     public boolean mayPut() {
         return Stream.concat(then.stream(), otherwise.stream())
-                .anyMatch(
-                        operation ->
-                                switch (operation) {
-                                    case Operation.Put _ -> true;
-                                    case Operation.Delete _, Operation.Get _ -> false;
-                                    case Operation.Nested(var inner) -> inner.mayPut();
-                                });
+                .anyMatch(operation ->
+                        switch (operation) {
+                            case Operation.Put _ -> true;
+                            case Operation.Delete _, Operation.Get _ -> false;
+                            case Operation.Nested(var inner) -> inner.mayPut();
+                        });
     }
 
     /** Returns whether no branch writes. */

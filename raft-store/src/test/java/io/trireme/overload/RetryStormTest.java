@@ -48,12 +48,11 @@ final class RetryStormTest {
         var _ =
                 attempt.ticket()
                         .admitted()
-                        .thenAccept(
-                                admitted -> {
-                                    if (admitted) {
-                                        server.add(attempt);
-                                    }
-                                });
+                        .thenAccept(admitted -> {
+                            if (admitted) {
+                                server.add(attempt);
+                            }
+                        });
     }
 
     /** Returns whether a client got its response. An admitted request always costs its time. */

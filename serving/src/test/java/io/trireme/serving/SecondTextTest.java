@@ -14,11 +14,10 @@ final class SecondTextTest {
     void aSecondsTextIsMadeOnceWhicheverWayTheClockGoes() {
         var made = new ArrayList<Instant>();
         var text =
-                new SecondText(
-                        time -> {
-                            made.add(time);
-                            return time.toString();
-                        });
+                new SecondText(time -> {
+                    made.add(time);
+                    return time.toString();
+                });
         made.clear();
 
         assertEquals("2026-01-02T12:00:00Z", text.of(NOON));

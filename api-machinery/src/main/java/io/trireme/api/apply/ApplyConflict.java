@@ -20,15 +20,12 @@ final class ApplyConflict {
             var owner = entry.id().description();
             texts.add("conflicts with " + owner + ":");
             entry.fields()
-                    .forEachPath(
-                            path -> {
-                                texts.add("- " + path);
-                                causes.add(
-                                        new ApiStatus.Cause(
-                                                "FieldManagerConflict",
-                                                "conflict with " + owner,
-                                                path));
-                            });
+                    .forEachPath(path -> {
+                        texts.add("- " + path);
+                        causes.add(
+                                new ApiStatus.Cause(
+                                        "FieldManagerConflict", "conflict with " + owner, path));
+                    });
         }
         var message =
                 causes.size() == 1

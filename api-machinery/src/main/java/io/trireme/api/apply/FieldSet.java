@@ -107,13 +107,12 @@ public final class FieldSet {
         var result = new FieldSet();
         result.members.addAll(members);
         result.members.retainAll(other.members);
-        children.forEach(
-                (element, child) -> {
-                    var that = other.children.get(element);
-                    if (that != null) {
-                        result.putChild(element, child.intersection(that));
-                    }
-                });
+        children.forEach((element, child) -> {
+            var that = other.children.get(element);
+            if (that != null) {
+                result.putChild(element, child.intersection(that));
+            }
+        });
         return result;
     }
 
@@ -125,11 +124,10 @@ public final class FieldSet {
                 result.members.add(member);
             }
         }
-        children.forEach(
-                (element, child) -> {
-                    var that = other.children.get(element);
-                    result.putChild(element, that == null ? child : child.difference(that));
-                });
+        children.forEach((element, child) -> {
+            var that = other.children.get(element);
+            result.putChild(element, that == null ? child : child.difference(that));
+        });
         return result;
     }
 
@@ -162,19 +160,18 @@ public final class FieldSet {
     FieldSet withNamedFields(Optional<Schema> schema) {
         var result = new FieldSet();
         result.members.addAll(members);
-        children.forEach(
-                (element, child) -> {
-                    Optional<Schema> inner = Optional.empty();
-                    if (element instanceof PathElement.Field(var name)) {
-                        if (Shape.isNamed(schema, name)) {
-                            result.members.add(element);
-                        }
-                        inner = Shape.field(schema, name);
-                    } else {
-                        inner = schema.flatMap(Schema::items);
-                    }
-                    result.putChild(element, child.withNamedFields(inner));
-                });
+        children.forEach((element, child) -> {
+            Optional<Schema> inner = Optional.empty();
+            if (element instanceof PathElement.Field(var name)) {
+                if (Shape.isNamed(schema, name)) {
+                    result.members.add(element);
+                }
+                inner = Shape.field(schema, name);
+            } else {
+                inner = schema.flatMap(Schema::items);
+            }
+            result.putChild(element, child.withNamedFields(inner));
+        });
         return result;
     }
 

@@ -36,22 +36,21 @@ final class UnsetFields {
     private static SortedMap<String, JsonNode> find(String definition, Schema schema) {
         var fields = new TreeMap<String, JsonNode>();
         schema.properties()
-                .forEach(
-                        (name, field) -> {
-                            // A list, or a map; a struct would be a pointer.
-                            boolean container =
-                                    field.type() == Schema.Type.ARRAY
-                                            || (field.type() == Schema.Type.OBJECT
-                                                    && field.properties().isEmpty());
-                            var zero = field.defaultValue().filter(UnsetFields::isZero);
-                            if (zero.isPresent()) {
-                                fields.put(name, zero.get());
-                            } else if (container
-                                    && schema.required().contains(name)
-                                    && ShownFields.shows(definition, name)) {
-                                fields.put(name, NullNode.getInstance());
-                            }
-                        });
+                .forEach((name, field) -> {
+                    // A list, or a map; a struct would be a pointer.
+                    boolean container =
+                            field.type() == Schema.Type.ARRAY
+                                    || (field.type() == Schema.Type.OBJECT
+                                            && field.properties().isEmpty());
+                    var zero = field.defaultValue().filter(UnsetFields::isZero);
+                    if (zero.isPresent()) {
+                        fields.put(name, zero.get());
+                    } else if (container
+                            && schema.required().contains(name)
+                            && ShownFields.shows(definition, name)) {
+                        fields.put(name, NullNode.getInstance());
+                    }
+                });
         return Collections.unmodifiableSortedMap(fields);
     }
 

@@ -66,20 +66,18 @@ record CallEstimate(Range cost, Optional<Range> resultSize) {
             case "split" -> target.map(text -> split(text, args));
             case "join" -> target.map(list -> join(list, args));
             case "find", "findAll" ->
-                    target.map(
-                            text ->
-                                    costs(
-                                            regex(text, args.getFirst()),
-                                            new Range(0, text.sizeOrUnknown().max())));
+                    target.map(text ->
+                            costs(
+                                    regex(text, args.getFirst()),
+                                    new Range(0, text.sizeOrUnknown().max())));
             case "validate" ->
-                    target.map(
-                            _ ->
-                                    costs(
-                                            args.getFirst()
-                                                    .scan()
-                                                    .multiply(
-                                                            NamedFormat.PATTERN_SIZE_MAX
-                                                                    * Budget.REGEX_FACTOR)));
+                    target.map(_ ->
+                            costs(
+                                    args.getFirst()
+                                            .scan()
+                                            .multiply(
+                                                    NamedFormat.PATTERN_SIZE_MAX
+                                                            * Budget.REGEX_FACTOR)));
             case "containsIP", "containsCIDR" ->
                     target.map(_ -> contains(function, overload, args.getFirst()));
             case "ip" -> target.map(_ -> costs(Range.ONE));

@@ -175,11 +175,10 @@ public final class CelCheck {
         }
         rule.reason()
                 .filter(reason -> !REASONS.contains(reason))
-                .ifPresent(
-                        reason ->
-                                errors.add(
-                                        FieldError.notSupported(
-                                                path + ".reason", GoText.quoted(reason), REASONS)));
+                .ifPresent(reason ->
+                        errors.add(
+                                FieldError.notSupported(
+                                        path + ".reason", GoText.quoted(reason), REASONS)));
         fieldPath(rule.fieldPath(), path + ".fieldPath", schema, errors);
     }
 
@@ -211,36 +210,32 @@ public final class CelCheck {
         var node = place.node.orElseThrow();
         long times = place.cardinality.orElse(SchemaSizes.cardinalityMax(node));
         rule.program()
-                .ifPresent(
-                        program ->
-                                cost(
-                                        Range.product(costMax(program, node), times),
-                                        "rule",
-                                        path + ".rule",
-                                        errors));
+                .ifPresent(program ->
+                        cost(
+                                Range.product(costMax(program, node), times),
+                                "rule",
+                                path + ".rule",
+                                errors));
         rule.problem()
-                .ifPresent(
-                        problem ->
-                                errors.add(
-                                        FieldError.invalid(
-                                                path + ".rule", rule.declared().json(), problem)));
+                .ifPresent(problem ->
+                        errors.add(
+                                FieldError.invalid(
+                                        path + ".rule", rule.declared().json(), problem)));
         rule.messageProblem()
-                .ifPresent(
-                        problem ->
-                                errors.add(
-                                        FieldError.invalid(
-                                                path + ".messageExpression",
-                                                rule.declared().json(),
-                                                problem)));
+                .ifPresent(problem ->
+                        errors.add(
+                                FieldError.invalid(
+                                        path + ".messageExpression",
+                                        rule.declared().json(),
+                                        problem)));
         // A message is made once for a refusal, so how many values there are does not matter.
         rule.message()
-                .ifPresent(
-                        message ->
-                                cost(
-                                        costMax(message, node),
-                                        "messageExpression",
-                                        path + ".messageExpression",
-                                        errors));
+                .ifPresent(message ->
+                        cost(
+                                costMax(message, node),
+                                "messageExpression",
+                                path + ".messageExpression",
+                                errors));
         past(rule, place, path, errors);
     }
 
@@ -282,15 +277,14 @@ public final class CelCheck {
 
     private static void past(CompiledRule rule, Place place, String path, List<FieldError> errors) {
         if (rule.transition()) {
-            place.uncorrelatable.ifPresent(
-                    above ->
-                            errors.add(
-                                    invalid(
-                                            path + ".rule",
-                                            rule.declared().rule(),
-                                            "oldSelf cannot be used on the uncorrelatable portion"
-                                                    + " of the schema within "
-                                                    + above)));
+            place.uncorrelatable.ifPresent(above ->
+                    errors.add(
+                            invalid(
+                                    path + ".rule",
+                                    rule.declared().rule(),
+                                    "oldSelf cannot be used on the uncorrelatable portion"
+                                            + " of the schema within "
+                                            + above)));
         } else if (rule.problem().isEmpty() && rule.declared().optionalOldSelf().isPresent()) {
             errors.add(
                     FieldError.invalid(

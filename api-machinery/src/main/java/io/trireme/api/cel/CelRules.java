@@ -54,10 +54,9 @@ public final class CelRules {
      *     but those with an optional oldSelf
      */
     public Verdict check(ObjectNode object, Optional<ObjectNode> before) {
-        return root.map(
-                        rules ->
-                                new RuleWalk(EXPRESSION_COST_MAX, OBJECT_COST_MAX)
-                                        .check(rules, object, before))
+        return root.map(rules ->
+                        new RuleWalk(EXPRESSION_COST_MAX, OBJECT_COST_MAX)
+                                .check(rules, object, before))
                 .orElse(Verdict.GOOD);
     }
 }

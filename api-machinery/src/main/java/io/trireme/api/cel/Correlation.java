@@ -39,13 +39,9 @@ final class Correlation {
     /** Of an element of a list; empty if it is new or cannot be told from the others. */
     Optional<Correlation> index(int index) {
         return schema.elements()
-                .flatMap(
-                        inside ->
-                                elementByKey(value.path(index))
-                                        .map(
-                                                old ->
-                                                        new Correlation(
-                                                                value.path(index), old, inside)));
+                .flatMap(inside ->
+                        elementByKey(value.path(index))
+                                .map(old -> new Correlation(value.path(index), old, inside)));
     }
 
     /** The element of the list before that has the same keys. */

@@ -326,11 +326,10 @@ final class CostEstimator {
         return written(expr)
                 .or(() -> known(path(expr)))
                 .or(() -> scalar(type(expr)) ? Optional.of(Range.ONE) : Optional.empty())
-                .or(
-                        () ->
-                                expr.getKind() == CelExpr.ExprKind.Kind.IDENT
-                                        ? local(expr.ident().name()).flatMap(Local::size)
-                                        : Optional.empty());
+                .or(() ->
+                        expr.getKind() == CelExpr.ExprKind.Kind.IDENT
+                                ? local(expr.ident().name()).flatMap(Local::size)
+                                : Optional.empty());
     }
 
     /** Of what is written out in the expression. */

@@ -37,14 +37,13 @@ final class CostTotal {
         shares.stream()
                 .sorted(Comparator.comparingLong(Share::cost).reversed())
                 .limit(NAMED_MAX)
-                .forEach(
-                        share ->
-                                errors.add(
-                                        FieldError.forbidden(
-                                                share.path(),
-                                                "contributed to estimated rule cost total exceeding"
-                                                        + " cost limit for entire OpenAPIv3"
-                                                        + " schema")));
+                .forEach(share ->
+                        errors.add(
+                                FieldError.forbidden(
+                                        share.path(),
+                                        "contributed to estimated rule cost total exceeding"
+                                                + " cost limit for entire OpenAPIv3"
+                                                + " schema")));
         errors.add(
                 FieldError.forbidden(
                         schemaPath,

@@ -21,18 +21,16 @@ record DeclaredRule(
     static List<DeclaredRule> of(JsonNode schema) {
         return schema.path("x-kubernetes-validations")
                 .valueStream()
-                .map(
-                        json ->
-                                new DeclaredRule(
-                                        json.path("rule").asString(""),
-                                        json.path("message").asString(""),
-                                        json.path("messageExpression").asString(""),
-                                        Optional.ofNullable(json.path("reason").stringValue(null)),
-                                        json.path("fieldPath").asString(""),
-                                        json.path("optionalOldSelf").isBoolean()
-                                                ? Optional.of(
-                                                        json.path("optionalOldSelf").booleanValue())
-                                                : Optional.empty()))
+                .map(json ->
+                        new DeclaredRule(
+                                json.path("rule").asString(""),
+                                json.path("message").asString(""),
+                                json.path("messageExpression").asString(""),
+                                Optional.ofNullable(json.path("reason").stringValue(null)),
+                                json.path("fieldPath").asString(""),
+                                json.path("optionalOldSelf").isBoolean()
+                                        ? Optional.of(json.path("optionalOldSelf").booleanValue())
+                                        : Optional.empty()))
                 .toList();
     }
 

@@ -112,10 +112,9 @@ final class Environment {
                 compiler.toCompilerBuilder()
                         .addVarDeclarations(
                                 variables.entrySet().stream()
-                                        .map(
-                                                one ->
-                                                        CelVarDecl.newVarDeclaration(
-                                                                one.getKey(), one.getValue()))
+                                        .map(one ->
+                                                CelVarDecl.newVarDeclaration(
+                                                        one.getKey(), one.getValue()))
                                         .toList())
                         .build(),
                 types);

@@ -74,13 +74,10 @@ final class FunctionTable {
 
     private static List<CelFunctionDecl> declarations(Map<String, List<Overload>> overloads) {
         return overloads.entrySet().stream()
-                .map(
-                        entry ->
-                                CelFunctionDecl.newFunctionDeclaration(
-                                        entry.getKey(),
-                                        entry.getValue().stream()
-                                                .map(Overload::declaration)
-                                                .toList()))
+                .map(entry ->
+                        CelFunctionDecl.newFunctionDeclaration(
+                                entry.getKey(),
+                                entry.getValue().stream().map(Overload::declaration).toList()))
                 .toList();
     }
 
@@ -127,10 +124,9 @@ final class FunctionTable {
                 .flatMap(table -> table.values().stream())
                 .flatMap(List::stream)
                 .filter(overload -> !all.containsKey(overload.id()))
-                .forEach(
-                        overload -> {
-                            throw new IllegalStateException("nothing implements " + overload.id());
-                        });
+                .forEach(overload -> {
+                    throw new IllegalStateException("nothing implements " + overload.id());
+                });
         return Collections.unmodifiableMap(all);
     }
 
@@ -166,10 +162,9 @@ final class FunctionTable {
             reader.lines()
                     .filter(line -> !line.startsWith("#"))
                     .map(line -> line.split("\t", -1))
-                    .forEach(
-                            columns ->
-                                    all.computeIfAbsent(columns[0], _ -> new ArrayList<>())
-                                            .add(overload(columns)));
+                    .forEach(columns ->
+                            all.computeIfAbsent(columns[0], _ -> new ArrayList<>())
+                                    .add(overload(columns)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -74,14 +74,13 @@ final class KindTypes {
     private StructType struct(Schema schema, String name, String path) {
         var fields = new TreeMap<String, CelType>();
         schema.properties()
-                .forEach(
-                        (field, inside) -> {
-                            CelType type = of(inside, path + "." + field);
-                            // A reserved word may follow a dot as it is, and escaped as in rules of
-                            // custom resources.
-                            fields.put(field, type);
-                            Escapes.escape(field).ifPresent(escaped -> fields.put(escaped, type));
-                        });
+                .forEach((field, inside) -> {
+                    CelType type = of(inside, path + "." + field);
+                    // A reserved word may follow a dot as it is, and escaped as in rules of
+                    // custom resources.
+                    fields.put(field, type);
+                    Escapes.escape(field).ifPresent(escaped -> fields.put(escaped, type));
+                });
         var types = ImmutableMap.copyOf(fields);
         return StructType.create(
                 name, types.keySet(), field -> Optional.ofNullable(types.get(field)));

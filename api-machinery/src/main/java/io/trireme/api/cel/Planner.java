@@ -254,12 +254,11 @@ final class Planner {
     private Node map(CelMap map) {
         return map(
                 map.entries().stream()
-                        .map(
-                                entry ->
-                                        new Entry(
-                                                plan(entry.key()),
-                                                plan(entry.value()),
-                                                entry.optionalEntry()))
+                        .map(entry ->
+                                new Entry(
+                                        plan(entry.key()),
+                                        plan(entry.value()),
+                                        entry.optionalEntry()))
                         .toList());
     }
 
@@ -267,12 +266,11 @@ final class Planner {
     private Node struct(CelStruct struct) {
         return map(
                 struct.entries().stream()
-                        .map(
-                                entry -> {
-                                    String field = entry.fieldKey();
-                                    return new Entry(
-                                            _ -> field, plan(entry.value()), entry.optionalEntry());
-                                })
+                        .map(entry -> {
+                            String field = entry.fieldKey();
+                            return new Entry(
+                                    _ -> field, plan(entry.value()), entry.optionalEntry());
+                        })
                         .toList());
     }
 

@@ -116,22 +116,20 @@ public final class PolicyValidations {
         }
         var run = new PolicyRun(values, variables, CelRules.OBJECT_COST_MAX);
         var results = new ArrayList<AuditAnnotation>();
-        annotations.forEach(
-                (key, expression) -> {
-                    Object value = run.evaluate(expression);
-                    if (value instanceof Fault fault) {
-                        results.add(new AuditAnnotation(key, fault.message(), true));
-                    } else if (value instanceof String text && !text.isBlank()) {
-                        String stripped = text.strip();
-                        results.add(
-                                new AuditAnnotation(
-                                        key,
-                                        stripped.substring(
-                                                0,
-                                                Math.min(stripped.length(), ANNOTATION_CHARS_MAX)),
-                                        false));
-                    }
-                });
+        annotations.forEach((key, expression) -> {
+            Object value = run.evaluate(expression);
+            if (value instanceof Fault fault) {
+                results.add(new AuditAnnotation(key, fault.message(), true));
+            } else if (value instanceof String text && !text.isBlank()) {
+                String stripped = text.strip();
+                results.add(
+                        new AuditAnnotation(
+                                key,
+                                stripped.substring(
+                                        0, Math.min(stripped.length(), ANNOTATION_CHARS_MAX)),
+                                false));
+            }
+        });
         return results;
     }
 
@@ -139,11 +137,9 @@ public final class PolicyValidations {
         return validation
                 .messageExpression()
                 .flatMap(expression -> RuleWalk.message(run.evaluate(expression)))
-                .orElseGet(
-                        () ->
-                                validation.message().isEmpty()
-                                        ? "failed expression: "
-                                                + validation.expression().text().strip()
-                                        : validation.message());
+                .orElseGet(() ->
+                        validation.message().isEmpty()
+                                ? "failed expression: " + validation.expression().text().strip()
+                                : validation.message());
     }
 }

@@ -32,22 +32,17 @@ record RuleNode(
         var properties = new TreeMap<String, RuleNode>();
         declaration
                 .path("properties")
-                .forEachEntry(
-                        (name, json) -> {
-                            var inside = schema.properties().get(name);
-                            if (inside != null) {
-                                compile(json, inside, environment)
-                                        .ifPresent(node -> properties.put(name, node));
-                            }
-                        });
+                .forEachEntry((name, json) -> {
+                    var inside = schema.properties().get(name);
+                    if (inside != null) {
+                        compile(json, inside, environment)
+                                .ifPresent(node -> properties.put(name, node));
+                    }
+                });
         var elements =
                 schema.elements()
-                        .flatMap(
-                                inside ->
-                                        compile(
-                                                elements(declaration, schema),
-                                                inside,
-                                                environment));
+                        .flatMap(inside ->
+                                compile(elements(declaration, schema), inside, environment));
         var allOf = new ArrayList<RuleNode>();
         for (var part : declaration.path("allOf")) {
             compile(part, schema, environment).ifPresent(allOf::add);

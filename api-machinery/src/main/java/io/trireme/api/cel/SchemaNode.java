@@ -57,16 +57,15 @@ final class SchemaNode {
         properties = kind == Kind.OBJECT ? properties(typeName) : Map.of();
         elements = elements(typeName);
         namesByIdentifier = new TreeMap<>();
-        properties.forEach(
-                (name, node) -> {
-                    if (node.type.isPresent()) {
-                        Escapes.escape(name).ifPresent(id -> namesByIdentifier.put(id, name));
-                        // A reserved word may also follow a dot unescaped.
-                        if (Escapes.isReserved(name)) {
-                            namesByIdentifier.put(name, name);
-                        }
-                    }
-                });
+        properties.forEach((name, node) -> {
+            if (node.type.isPresent()) {
+                Escapes.escape(name).ifPresent(id -> namesByIdentifier.put(id, name));
+                // A reserved word may also follow a dot unescaped.
+                if (Escapes.isReserved(name)) {
+                    namesByIdentifier.put(name, name);
+                }
+            }
+        });
         type = type(typeName);
     }
 
@@ -173,9 +172,8 @@ final class SchemaNode {
 
     private CelType objectType(String typeName) {
         var types = new TreeMap<String, CelType>();
-        namesByIdentifier.forEach(
-                (identifier, name) ->
-                        types.put(identifier, properties.get(name).type.orElseThrow()));
+        namesByIdentifier.forEach((identifier, name) ->
+                types.put(identifier, properties.get(name).type.orElseThrow()));
         var fields = ImmutableMap.copyOf(types);
         return StructType.create(
                 typeName, fields.keySet(), field -> Optional.ofNullable(fields.get(field)));

@@ -34,9 +34,8 @@ final class UrlLibrary {
     private static EntryMap query(Url url) {
         var query = new EntryMap();
         url.parameters()
-                .forEach(
-                        (key, values) ->
-                                query.insert(key, new ElementList(new ArrayList<Object>(values))));
+                .forEach((key, values) ->
+                        query.insert(key, new ElementList(new ArrayList<Object>(values))));
         return query;
     }
 }

@@ -101,12 +101,11 @@ final class CustomReader {
     }
 
     private void values(ObjectNode map, Schema values, Schema schema, String path) {
-        map.forEachEntry(
-                (name, value) -> {
-                    if (!schema.properties().containsKey(name)) {
-                        inside(value, values, path.isEmpty() ? name : path + "." + name);
-                    }
-                });
+        map.forEachEntry((name, value) -> {
+            if (!schema.properties().containsKey(name)) {
+                inside(value, values, path.isEmpty() ? name : path + "." + name);
+            }
+        });
     }
 
     private ObjectNode embedded(JsonNode value, Schema schema, String path) {

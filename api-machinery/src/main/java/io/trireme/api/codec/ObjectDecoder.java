@@ -123,10 +123,9 @@ public final class ObjectDecoder {
             SchemaReader reader = new SchemaReader(parser, errors, base64);
             ObjectNode object = reader.object(schema);
             reader.failure()
-                    .ifPresent(
-                            failure -> {
-                                throw Json.malformed(failure);
-                            });
+                    .ifPresent(failure -> {
+                        throw Json.malformed(failure);
+                    });
             return new Decoded(header.setAll(object), List.of(), errors.list());
         }
     }
@@ -335,12 +334,11 @@ public final class ObjectDecoder {
                         .declaration(name)
                         .map(json -> json.path("x-kubernetes-group-version-kind").path(0))
                         .filter(JsonNode::isObject);
-        return kind.map(
-                        json ->
-                                new GroupVersionKind(
-                                        json.path("group").asString(),
-                                        json.path("version").asString(),
-                                        json.path("kind").asString()))
+        return kind.map(json ->
+                        new GroupVersionKind(
+                                json.path("group").asString(),
+                                json.path("version").asString(),
+                                json.path("kind").asString()))
                 .orElseThrow(() -> new IllegalArgumentException(name + " is not a kind"));
     }
 }

@@ -125,12 +125,11 @@ final class TreeReader {
     private static String wellFormed(String text) {
         StringBuilder fixed = new StringBuilder(text.length());
         text.codePoints()
-                .forEach(
-                        c ->
-                                fixed.appendCodePoint(
-                                        c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE
-                                                ? 0xfffd
-                                                : c));
+                .forEach(c ->
+                        fixed.appendCodePoint(
+                                c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE
+                                        ? 0xfffd
+                                        : c));
         return fixed.toString();
     }
 }

@@ -51,17 +51,15 @@ final class EmbeddedCheck {
             return;
         }
         if (value instanceof ObjectNode object) {
-            object.forEachEntry(
-                    (name, one) -> {
-                        var property = schema.properties().get(name);
-                        if (property != null) {
-                            value(property, one, field.isEmpty() ? name : field + "." + name);
-                        } else {
-                            schema.additionalProperties()
-                                    .ifPresent(
-                                            values -> value(values, one, field + "[" + name + "]"));
-                        }
-                    });
+            object.forEachEntry((name, one) -> {
+                var property = schema.properties().get(name);
+                if (property != null) {
+                    value(property, one, field.isEmpty() ? name : field + "." + name);
+                } else {
+                    schema.additionalProperties()
+                            .ifPresent(values -> value(values, one, field + "[" + name + "]"));
+                }
+            });
         } else if (value.isArray() && schema.items().isPresent()) {
             for (int i = 0; i < value.size(); i++) {
                 value(schema.items().get(), value.get(i), field + "[" + i + "]");
@@ -120,14 +118,11 @@ final class EmbeddedCheck {
         String name = metadata.path("name").stringValue("");
         Names.pathSegment(name).forEach(problem -> invalid(field + ".name", name, problem));
         metadata.path("labels")
-                .forEachEntry(
-                        (key, value) -> {
-                            String text = value.stringValue("");
-                            Names.qualifiedName(key)
-                                    .forEach(one -> invalid(field + ".labels", key, one));
-                            Names.labelValue(text)
-                                    .forEach(one -> invalid(field + ".labels", text, one));
-                        });
+                .forEachEntry((key, value) -> {
+                    String text = value.stringValue("");
+                    Names.qualifiedName(key).forEach(one -> invalid(field + ".labels", key, one));
+                    Names.labelValue(text).forEach(one -> invalid(field + ".labels", text, one));
+                });
         for (String key : metadata.path("annotations").propertyNames()) {
             Names.qualifiedName(key.toLowerCase(Locale.ROOT))
                     .forEach(problem -> invalid(field + ".annotations", key, problem));

@@ -37,17 +37,15 @@ final class ListCheck {
     }
 
     private void object(Schema schema, ObjectNode object, String field) {
-        object.forEachEntry(
-                (name, value) -> {
-                    var property = schema.properties().get(name);
-                    if (property != null) {
-                        value(property, value, field.isEmpty() ? name : field + "." + name);
-                    } else {
-                        schema.additionalProperties()
-                                .ifPresent(
-                                        values -> value(values, value, field + "[" + name + "]"));
-                    }
-                });
+        object.forEachEntry((name, value) -> {
+            var property = schema.properties().get(name);
+            if (property != null) {
+                value(property, value, field.isEmpty() ? name : field + "." + name);
+            } else {
+                schema.additionalProperties()
+                        .ifPresent(values -> value(values, value, field + "[" + name + "]"));
+            }
+        });
     }
 
     private void list(Schema schema, JsonNode list, String field) {
@@ -57,12 +55,11 @@ final class ListCheck {
             case ATOMIC -> {}
         }
         schema.items()
-                .ifPresent(
-                        items -> {
-                            for (int i = 0; i < list.size(); i++) {
-                                value(items, list.get(i), field + "[" + i + "]");
-                            }
-                        });
+                .ifPresent(items -> {
+                    for (int i = 0; i < list.size(); i++) {
+                        value(items, list.get(i), field + "[" + i + "]");
+                    }
+                });
     }
 
     private void keysTwice(List<String> keys, JsonNode list, String field) {

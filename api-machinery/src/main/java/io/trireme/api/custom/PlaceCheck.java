@@ -145,19 +145,15 @@ final class PlaceCheck {
     private void properties(JsonNode schema, String field, Context around, boolean root) {
         boolean object = root || SchemaKeys.flag(schema, "x-kubernetes-embedded-resource");
         SchemaKeys.named(schema, "properties")
-                .forEach(
-                        (name, child) -> {
-                            var inside = around;
-                            if (object && META_FIELDS.contains(name)) {
-                                inside =
-                                        new Context(
-                                                true,
-                                                root
-                                                        ? "in top-level " + name
-                                                        : around.noDefaults());
-                            }
-                            place(child, field + ".properties[" + name + "]", inside, false);
-                        });
+                .forEach((name, child) -> {
+                    var inside = around;
+                    if (object && META_FIELDS.contains(name)) {
+                        inside =
+                                new Context(
+                                        true, root ? "in top-level " + name : around.noDefaults());
+                    }
+                    place(child, field + ".properties[" + name + "]", inside, false);
+                });
     }
 
     private void extensions(JsonNode schema, String field) {

@@ -78,9 +78,8 @@ final class StructuralCheck {
         }
         items.ifPresent(child -> place(child, Level.ITEM, field + ".items"));
         SchemaKeys.named(schema, "properties")
-                .forEach(
-                        (name, child) ->
-                                place(child, Level.FIELD, field + ".properties[" + name + "]"));
+                .forEach((name, child) ->
+                        place(child, Level.FIELD, field + ".properties[" + name + "]"));
         additionalProperties(schema, level, field);
         extensions(schema, field);
         boolean anyOf = schema.path("anyOf").equals(INTEGER_OR_STRING);
@@ -178,10 +177,8 @@ final class StructuralCheck {
     private static boolean saysMoreThanNames(JsonNode metadata) {
         boolean otherKeys =
                 metadata.propertyNames().stream()
-                        .anyMatch(
-                                key ->
-                                        !METADATA_MAY_SAY.contains(key)
-                                                && SchemaKeys.given(metadata, key));
+                        .anyMatch(key ->
+                                !METADATA_MAY_SAY.contains(key) && SchemaKeys.given(metadata, key));
         return otherKeys
                 || metadata.path("properties").propertyNames().stream()
                         .anyMatch(name -> !name.equals("name") && !name.equals("generateName"));
@@ -258,23 +255,21 @@ final class StructuralCheck {
             JsonNode schema, JsonNode structure, String field, String nestedField) {
         complete(schema, structure, field, nestedField);
         SchemaKeys.child(schema, "items")
-                .ifPresent(
-                        items ->
-                                known(
-                                        items,
-                                        structure.path("items"),
-                                        field + ".items",
-                                        nestedField + ".items"));
+                .ifPresent(items ->
+                        known(
+                                items,
+                                structure.path("items"),
+                                field + ".items",
+                                nestedField + ".items"));
         SchemaKeys.named(schema, "properties")
-                .forEach(
-                        (name, child) -> {
-                            String step = ".properties[" + name + "]";
-                            known(
-                                    child,
-                                    structure.path("properties").path(name),
-                                    field + step,
-                                    nestedField + step);
-                        });
+                .forEach((name, child) -> {
+                    String step = ".properties[" + name + "]";
+                    known(
+                            child,
+                            structure.path("properties").path(name),
+                            field + step,
+                            nestedField + step);
+                });
     }
 
     private void known(JsonNode schema, JsonNode structure, String field, String nestedField) {

@@ -284,13 +284,12 @@ public final class ValueCheck {
         }
         var properties = SchemaKeys.named(schema, "properties");
         others(schema, properties.keySet(), object, before, path, found);
-        properties.forEach(
-                (name, property) -> {
-                    if (object.has(name)) {
-                        String at = path.isEmpty() ? name : path + "." + name;
-                        value(property, object.get(name), field(before, name), at, found);
-                    }
-                });
+        properties.forEach((name, property) -> {
+            if (object.has(name)) {
+                String at = path.isEmpty() ? name : path + "." + name;
+                value(property, object.get(name), field(before, name), at, found);
+            }
+        });
         for (String name : SchemaKeys.texts(schema, "required")) {
             if (!object.has(name)) {
                 found.add(FieldError.required(found.field(path + "." + name), ""));
@@ -307,21 +306,20 @@ public final class ValueCheck {
             String path,
             Findings found) {
         var additional = schema.path("additionalProperties");
-        object.forEachEntry(
-                (name, one) -> {
-                    if (named.contains(name)) {
-                        return;
-                    }
-                    if (additional.isObject()) {
-                        value(additional, one, field(before, name), path + "." + name, found);
-                    } else if (additional.isBoolean() && !additional.booleanValue()) {
-                        found.add(
-                                FieldError.invalid(
-                                        found.field(path),
-                                        GoText.quoted(name),
-                                        path + "." + name + " in body is a forbidden property"));
-                    }
-                });
+        object.forEachEntry((name, one) -> {
+            if (named.contains(name)) {
+                return;
+            }
+            if (additional.isObject()) {
+                value(additional, one, field(before, name), path + "." + name, found);
+            } else if (additional.isBoolean() && !additional.booleanValue()) {
+                found.add(
+                        FieldError.invalid(
+                                found.field(path),
+                                GoText.quoted(name),
+                                path + "." + name + " in body is a forbidden property"));
+            }
+        });
     }
 
     private static JsonNode field(JsonNode before, String name) {

@@ -21,9 +21,7 @@ public record ConversionWebhook(JsonNode clientConfig, String reviewVersion) {
                 .filter(KNOWN::contains)
                 .findFirst()
                 .map(version -> new ConversionWebhook(webhook.path("clientConfig"), version))
-                .orElseThrow(
-                        () ->
-                                new IllegalArgumentException(
-                                        "no known version of conversion reviews"));
+                .orElseThrow(() ->
+                        new IllegalArgumentException("no known version of conversion reviews"));
     }
 }

@@ -66,17 +66,15 @@ public final class MergedDiscovery {
     public static Optional<ObjectNode> group(
             Optional<ObjectNode> own, String group, List<RemoteVersion> remotes) {
         var versions = new LinkedHashMap<String, Integer>();
-        own.ifPresent(
-                document ->
-                        Fields.objects(document, "versions")
-                                .forEach(
-                                        one -> {
-                                            String version = Fields.text(one, "version");
-                                            versions.put(
-                                                    version,
-                                                    ApiServiceSpecs.versionPriority(
-                                                            new GroupVersion(group, version)));
-                                        }));
+        own.ifPresent(document ->
+                Fields.objects(document, "versions")
+                        .forEach(one -> {
+                            String version = Fields.text(one, "version");
+                            versions.put(
+                                    version,
+                                    ApiServiceSpecs.versionPriority(
+                                            new GroupVersion(group, version)));
+                        }));
         for (var remote : remotes) {
             if (remote.version().group().equals(group)) {
                 versions.put(remote.version().version(), remote.versionPriority());
@@ -116,14 +114,11 @@ public final class MergedDiscovery {
             groups.put(Fields.text(item, "metadata", "name"), item.deepCopy());
         }
         var byGroup = new TreeMap<String, List<RemoteVersion>>();
-        remotes.forEach(
-                remote ->
-                        byGroup.computeIfAbsent(remote.version().group(), _ -> new ArrayList<>())
-                                .add(remote));
-        byGroup.forEach(
-                (name, versions) ->
-                        groups.put(
-                                name, item(Optional.ofNullable(groups.get(name)), name, versions)));
+        remotes.forEach(remote ->
+                byGroup.computeIfAbsent(remote.version().group(), _ -> new ArrayList<>())
+                        .add(remote));
+        byGroup.forEach((name, versions) ->
+                groups.put(name, item(Optional.ofNullable(groups.get(name)), name, versions)));
         var list = own.deepCopy();
         var items = list.putArray("items");
         inOrder(groups, remotes).forEach(items::add);
@@ -134,16 +129,14 @@ public final class MergedDiscovery {
             Optional<ObjectNode> own, String group, List<RemoteVersion> remotes) {
         var nodes = new TreeMap<String, ObjectNode>();
         var priorities = new TreeMap<String, Integer>();
-        own.ifPresent(
-                item -> {
-                    for (var one : Fields.objects(item, "versions")) {
-                        String version = Fields.text(one, "version");
-                        nodes.put(version, one);
-                        priorities.put(
-                                version,
-                                ApiServiceSpecs.versionPriority(new GroupVersion(group, version)));
-                    }
-                });
+        own.ifPresent(item -> {
+            for (var one : Fields.objects(item, "versions")) {
+                String version = Fields.text(one, "version");
+                nodes.put(version, one);
+                priorities.put(
+                        version, ApiServiceSpecs.versionPriority(new GroupVersion(group, version)));
+            }
+        });
         for (var remote : remotes) {
             String version = remote.version().version();
             var node = JsonNodeFactory.instance.objectNode().put("version", version);
@@ -152,12 +145,11 @@ public final class MergedDiscovery {
             priorities.put(version, remote.versionPriority());
         }
         var item =
-                own.orElseGet(
-                        () -> {
-                            var made = JsonNodeFactory.instance.objectNode();
-                            made.putObject("metadata").put("name", group);
-                            return made;
-                        });
+                own.orElseGet(() -> {
+                    var made = JsonNodeFactory.instance.objectNode();
+                    made.putObject("metadata").put("name", group);
+                    return made;
+                });
         var versions = item.putArray("versions");
         inOrder(priorities).forEach(version -> versions.add(nodes.get(version)));
         return item;

@@ -41,12 +41,11 @@ public final class KubeconfigContext {
     private KubeconfigContext(List<Entry> files, Optional<String> chosen) {
         // Without a current context, client-go uses the cluster and the user that have no name.
         this.name =
-                chosen.or(
-                                () ->
-                                        files.stream()
-                                                .map(file -> file.text("current-context"))
-                                                .filter(current -> !current.isEmpty())
-                                                .findFirst())
+                chosen.or(() ->
+                                files.stream()
+                                        .map(file -> file.text("current-context"))
+                                        .filter(current -> !current.isEmpty())
+                                        .findFirst())
                         .orElse("");
         this.context = named(files, "context", name);
         this.cluster = named(files, "cluster", context.text("cluster"));

@@ -55,11 +55,10 @@ public final class LongWork {
 
     public static <E extends Exception> void run(Action<E> action) throws E, InterruptedException {
         var _ =
-                LongWork.<Void, E>call(
-                        () -> {
-                            action.run();
-                            return null;
-                        });
+                LongWork.<Void, E>call(() -> {
+                    action.run();
+                    return null;
+                });
     }
 
     private static final class Execution<T, E extends Exception> implements Runnable {

@@ -101,12 +101,11 @@ public final class ObjectMetaRules {
     }
 
     public static void checkLabels(JsonNode labels, String field, Problems problems) {
-        labels.forEachEntry(
-                (key, value) -> {
-                    problems.invalid(field, key, Names.qualifiedName(key));
-                    String text = value.stringValue("");
-                    problems.invalid(field, text, Names.labelValue(text));
-                });
+        labels.forEachEntry((key, value) -> {
+            problems.invalid(field, key, Names.qualifiedName(key));
+            String text = value.stringValue("");
+            problems.invalid(field, text, Names.labelValue(text));
+        });
     }
 
     public static void checkAnnotations(JsonNode annotations, String field, Problems problems) {
@@ -212,13 +211,12 @@ public final class ObjectMetaRules {
                 old -> Fields.strings(old, "metadata", "finalizers").forEach(added::remove));
         return added.stream()
                 .filter(ObjectMetaRules::isUnqualified)
-                .map(
-                        finalizer ->
-                                "metadata.finalizers: "
-                                        + GoText.quoted(finalizer)
-                                        + ": prefer a domain-qualified finalizer name"
-                                        + (finalizer.contains(".") ? " including a path (/)" : "")
-                                        + " to avoid accidental conflicts with other finalizer writers")
+                .map(finalizer ->
+                        "metadata.finalizers: "
+                                + GoText.quoted(finalizer)
+                                + ": prefer a domain-qualified finalizer name"
+                                + (finalizer.contains(".") ? " including a path (/)" : "")
+                                + " to avoid accidental conflicts with other finalizer writers")
                 .toList();
     }
 

@@ -10,10 +10,9 @@ public final class StatusConditions {
     /** Whether an object has a condition that says True. */
     public static boolean isTrue(ObjectNode object, String type) {
         return Fields.objects(object, "status", "conditions").stream()
-                .anyMatch(
-                        one ->
-                                Fields.text(one, "type").equals(type)
-                                        && Fields.text(one, "status").equals("True"));
+                .anyMatch(one ->
+                        Fields.text(one, "type").equals(type)
+                                && Fields.text(one, "status").equals("True"));
     }
 
     /**

@@ -119,12 +119,11 @@ public final class Warnings {
     public void wholeBytes(JsonNode amounts, String field, String resource) {
         Quantities.find(amounts.path(resource))
                 .filter(amount -> amount.amount().remainder(BigDecimal.ONE).signum() != 0)
-                .ifPresent(
-                        amount ->
-                                add(
-                                        field + "[" + resource + "]",
-                                        "fractional byte value "
-                                                + GoText.quoted(amount.toString())
-                                                + " is invalid, must be an integer"));
+                .ifPresent(amount ->
+                        add(
+                                field + "[" + resource + "]",
+                                "fractional byte value "
+                                        + GoText.quoted(amount.toString())
+                                        + " is invalid, must be an integer"));
     }
 }

@@ -91,12 +91,11 @@ final class Components {
     /** The definitions of custom kinds, by name, without the built-in ones that they refer to. */
     ObjectNode customSchemas() {
         ObjectNode custom = NODES.objectNode();
-        schemas.forEach(
-                (name, schema) -> {
-                    if (catalog.declaration(name).isEmpty()) {
-                        custom.set(name, schema);
-                    }
-                });
+        schemas.forEach((name, schema) -> {
+            if (catalog.declaration(name).isEmpty()) {
+                custom.set(name, schema);
+            }
+        });
         return custom;
     }
 
@@ -131,15 +130,14 @@ final class Components {
     private void describe(String definition, String field, ObjectNode property) {
         descriptions
                 .ofField(definition, field)
-                .ifPresent(
-                        text -> {
-                            JsonNode reference = property.remove("$ref");
-                            if (reference != null) {
-                                // Beside a reference nothing else would be read.
-                                property.putArray("allOf").addObject().set("$ref", reference);
-                            }
-                            property.put("description", text);
-                        });
+                .ifPresent(text -> {
+                    JsonNode reference = property.remove("$ref");
+                    if (reference != null) {
+                        // Beside a reference nothing else would be read.
+                        property.putArray("allOf").addObject().set("$ref", reference);
+                    }
+                    property.put("description", text);
+                });
     }
 
     private ArrayNode kindsHere(ArrayNode kinds) {
@@ -167,11 +165,10 @@ final class Components {
                 case "properties" -> {
                     ObjectNode properties = schema.putObject("properties");
                     value.properties()
-                            .forEach(
-                                    property ->
-                                            properties.set(
-                                                    property.getKey(),
-                                                    schema((ObjectNode) property.getValue())));
+                            .forEach(property ->
+                                    properties.set(
+                                            property.getKey(),
+                                            schema((ObjectNode) property.getValue())));
                 }
                 default -> schema.set(entry.getKey(), value);
             }

@@ -36,12 +36,10 @@ public final class MergedOpenApi {
         document.path("paths")
                 .propertyStream()
                 .filter(one -> (one.getKey() + "/").startsWith(root + "/"))
-                .forEach(
-                        one ->
-                                paths.set(
-                                        one.getKey(),
-                                        withParameters(
-                                                one.getValue(), document.path("parameters"))));
+                .forEach(one ->
+                        paths.set(
+                                one.getKey(),
+                                withParameters(one.getValue(), document.path("parameters"))));
         var definitions = part.putObject("definitions");
         var open = new ArrayDeque<JsonNode>(List.of(paths));
         while (!open.isEmpty()) {
@@ -111,16 +109,14 @@ public final class MergedOpenApi {
                         return name == null ? reference : DEFINITIONS + name;
                     });
             renamed.path("definitions")
-                    .forEachEntry(
-                            (name, value) ->
-                                    definitions.set(names.getOrDefault(name, name), value));
+                    .forEachEntry((name, value) ->
+                            definitions.set(names.getOrDefault(name, name), value));
             renamed.path("paths")
-                    .forEachEntry(
-                            (path, value) -> {
-                                if (!paths.has(path)) {
-                                    paths.set(path, value);
-                                }
-                            });
+                    .forEachEntry((path, value) -> {
+                        if (!paths.has(path)) {
+                            paths.set(path, value);
+                        }
+                    });
         }
         return Json.write(merged);
     }

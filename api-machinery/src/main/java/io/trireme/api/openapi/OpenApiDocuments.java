@@ -98,15 +98,12 @@ public final class OpenApiDocuments {
                     .computeIfAbsent(definition.kind().groupVersion(), _ -> new ArrayList<>())
                     .add(definition);
         }
-        this.definitions.forEach(
-                (version, resources) ->
-                        parts.put(
-                                path(version),
-                                new Part(
-                                        other -> other.group().isEmpty() || other.equals(version),
-                                        components ->
-                                                Paths.of(
-                                                        version, resources, components, catalog))));
+        this.definitions.forEach((version, resources) ->
+                parts.put(
+                        path(version),
+                        new Part(
+                                other -> other.group().isEmpty() || other.equals(version),
+                                components -> Paths.of(version, resources, components, catalog))));
         var groups = new TreeSet<String>();
         definitions.stream()
                 .filter(definition -> definition.custom().isEmpty())

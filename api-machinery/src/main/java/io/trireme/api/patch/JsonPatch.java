@@ -205,13 +205,12 @@ public final class JsonPatch {
         return container
                 .filter(JsonNode::isContainer)
                 .map(found -> new Place(found, unescape(parts[parts.length - 1]), where))
-                .orElseThrow(
-                        () ->
-                                inapplicable(
-                                        op
-                                                + " operation does not apply: doc is missing "
-                                                + what
-                                                + ": missing value"));
+                .orElseThrow(() ->
+                        inapplicable(
+                                op
+                                        + " operation does not apply: doc is missing "
+                                        + what
+                                        + ": missing value"));
     }
 
     private static String unescape(String part) {
@@ -270,13 +269,12 @@ public final class JsonPatch {
 
         private int index(int max, int size) {
             return place(max, size)
-                    .orElseThrow(
-                            () ->
-                                    inapplicable(
-                                            where
-                                                    + "Unable to access invalid index: "
-                                                    + key
-                                                    + ": invalid index referenced"));
+                    .orElseThrow(() ->
+                            inapplicable(
+                                    where
+                                            + "Unable to access invalid index: "
+                                            + key
+                                            + ": invalid index referenced"));
         }
 
         /** A negative index counts from the end. */

@@ -29,12 +29,11 @@ final class ListMerge {
         }
         var key =
                 field.flatMap(Schema::patchMergeKey)
-                        .orElseThrow(
-                                () ->
-                                        PatchErrors.unclassified(
-                                                "cannot merge lists without merge key for "
-                                                        + field.flatMap(Schema::definitionName)
-                                                                .orElse("")));
+                        .orElseThrow(() ->
+                                PatchErrors.unclassified(
+                                        "cannot merge lists without merge key for "
+                                                + field.flatMap(Schema::definitionName)
+                                                        .orElse("")));
         return mergeObjects(original, patch, key, field.flatMap(Schema::items));
     }
 
@@ -57,12 +56,11 @@ final class ListMerge {
     private static ArrayNode without(ArrayNode original, ArrayNode deleted) {
         var gone = new HashSet<>(StrategicMergePatch.elements(deleted));
         var rest = original.arrayNode();
-        original.forEach(
-                element -> {
-                    if (!gone.contains(element)) {
-                        rest.add(element);
-                    }
-                });
+        original.forEach(element -> {
+            if (!gone.contains(element)) {
+                rest.add(element);
+            }
+        });
         return rest;
     }
 
@@ -130,12 +128,11 @@ final class ListMerge {
 
     private static ArrayNode withoutKey(ArrayNode list, String key, JsonNode value) {
         var rest = list.arrayNode();
-        list.forEach(
-                element -> {
-                    if (!ElementOrder.same(element.get(key), value)) {
-                        rest.add(element);
-                    }
-                });
+        list.forEach(element -> {
+            if (!ElementOrder.same(element.get(key), value)) {
+                rest.add(element);
+            }
+        });
         return rest;
     }
 }

@@ -36,10 +36,9 @@ public final class StrategicMergePatch {
     public static ObjectNode apply(ObjectNode patch, ObjectNode target, Schema schema) {
         var merged = mergeMaps(target.deepCopy(), patch.deepCopy(), Optional.of(schema));
         PatchedShape.check(merged, schema)
-                .ifPresent(
-                        problem -> {
-                            throw PatchErrors.unfit(patch, problem);
-                        });
+                .ifPresent(problem -> {
+                    throw PatchErrors.unfit(patch, problem);
+                });
         return merged;
     }
 
@@ -124,12 +123,10 @@ public final class StrategicMergePatch {
         boolean malformed =
                 !retained.isArray()
                         || patch.properties().stream()
-                                .anyMatch(
-                                        field ->
-                                                !field.getValue().isNull()
-                                                        && !Directives.isParallelList(
-                                                                field.getKey())
-                                                        && !keys.contains(field.getKey()));
+                                .anyMatch(field ->
+                                        !field.getValue().isNull()
+                                                && !Directives.isParallelList(field.getKey())
+                                                && !keys.contains(field.getKey()));
         if (malformed) {
             throw PatchErrors.badRequest("invalid patch format of retainKeys");
         }

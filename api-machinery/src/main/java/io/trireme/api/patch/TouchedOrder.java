@@ -44,10 +44,9 @@ public final class TouchedOrder {
             boolean reached =
                     operations
                             .valueStream()
-                            .anyMatch(
-                                    operation ->
-                                            goesInto(operation.path("path"), inside)
-                                                    || goesInto(operation.path("from"), inside));
+                            .anyMatch(operation ->
+                                    goesInto(operation.path("path"), inside)
+                                            || goesInto(operation.path("from"), inside));
             return reached ? Optional.of(reach(operations, inside)) : Optional.empty();
         };
     }
@@ -67,24 +66,21 @@ public final class TouchedOrder {
     private static JsonNode inside(Map.Entry<String, JsonNode> field, Reach reach) {
         var value = field.getValue();
         return reach.apply(field.getKey(), value)
-                .<JsonNode>map(
-                        deeper ->
-                                switch (value) {
-                                    case ObjectNode object -> sorted(object, deeper);
-                                    case ArrayNode array -> {
-                                        var ordered = JsonNodeFactory.instance.arrayNode();
-                                        for (int i = 0; i < array.size(); i++) {
-                                            ordered.add(
-                                                    inside(
-                                                            Map.entry(
-                                                                    Integer.toString(i),
-                                                                    array.get(i)),
-                                                            deeper));
-                                        }
-                                        yield ordered;
-                                    }
-                                    case JsonNode other -> other;
-                                })
+                .<JsonNode>map(deeper ->
+                        switch (value) {
+                            case ObjectNode object -> sorted(object, deeper);
+                            case ArrayNode array -> {
+                                var ordered = JsonNodeFactory.instance.arrayNode();
+                                for (int i = 0; i < array.size(); i++) {
+                                    ordered.add(
+                                            inside(
+                                                    Map.entry(Integer.toString(i), array.get(i)),
+                                                    deeper));
+                                }
+                                yield ordered;
+                            }
+                            case JsonNode other -> other;
+                        })
                 .orElse(value);
     }
 }

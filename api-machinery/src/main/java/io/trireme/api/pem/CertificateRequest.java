@@ -181,12 +181,9 @@ public final class CertificateRequest {
                             .filter(name -> IpAddress.find(name).isEmpty());
             case IP ->
                     Optional.of(ASN1OctetString.getInstance(value).getOctets())
-                            .map(
-                                    bytes ->
-                                            new IpAddress(
-                                                    new BigInteger(1, bytes),
-                                                    bytes.length * 8,
-                                                    false))
+                            .map(bytes ->
+                                    new IpAddress(
+                                            new BigInteger(1, bytes), bytes.length * 8, false))
                             .filter(address -> !address.isMapped())
                             .map(IpAddress::canonical);
             case EMAIL, URI -> Optional.empty();

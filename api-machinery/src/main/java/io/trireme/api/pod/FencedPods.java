@@ -29,10 +29,9 @@ public final class FencedPods {
     /** Whether an operator, and not the fence, has declared that the whole machine is off. */
     public static boolean isDeclaredOff(Node node) {
         return Tolerations.taints(node).stream()
-                .anyMatch(
-                        taint ->
-                                OUT_OF_SERVICE.equals(taint.getKey())
-                                        && !OUT_OF_SERVICE_VALUE.equals(taint.getValue()));
+                .anyMatch(taint ->
+                        OUT_OF_SERVICE.equals(taint.getKey())
+                                && !OUT_OF_SERVICE_VALUE.equals(taint.getValue()));
     }
 
     /** Whether the pod asks for fenced failover. */

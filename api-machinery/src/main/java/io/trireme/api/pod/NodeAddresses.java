@@ -37,11 +37,10 @@ public record NodeAddresses(String annotation, List<NodeAddress> listed) {
                         .asString(""),
                 node.at("/status/addresses")
                         .valueStream()
-                        .map(
-                                one ->
-                                        new NodeAddress(
-                                                one.path("address").asString(""),
-                                                one.path("type").asString("")))
+                        .map(one ->
+                                new NodeAddress(
+                                        one.path("address").asString(""),
+                                        one.path("type").asString("")))
                         .toList());
     }
 

@@ -23,10 +23,9 @@ public final class NodeSelectors {
         return LabelMatcher.matchesAll(pod.getNodeSelector(), node.getMetadata().getLabels())
                 && affinity(pod)
                         .map(NodeAffinity::getRequiredDuringSchedulingIgnoredDuringExecution)
-                        .map(
-                                required ->
-                                        required.getNodeSelectorTerms().stream()
-                                                .anyMatch(term -> matches(term, node)))
+                        .map(required ->
+                                required.getNodeSelectorTerms().stream()
+                                        .anyMatch(term -> matches(term, node)))
                         .orElse(true);
     }
 
@@ -47,12 +46,9 @@ public final class NodeSelectors {
                         .allMatch(
                                 one -> matches(one, Optional.ofNullable(labels.get(one.getKey()))))
                 && fields.stream()
-                        .allMatch(
-                                one ->
-                                        NAME_FIELD.equals(one.getKey())
-                                                && matches(
-                                                        one,
-                                                        Optional.of(node.getMetadata().getName())));
+                        .allMatch(one ->
+                                NAME_FIELD.equals(one.getKey())
+                                        && matches(one, Optional.of(node.getMetadata().getName())));
     }
 
     private static boolean matches(NodeSelectorRequirement requirement, Optional<String> value) {

@@ -130,10 +130,9 @@ public record TrafficPolicy(
         }
         return new Rule(
                 peers.stream()
-                        .filter(
-                                peer ->
-                                        peer.getPodSelector() != null
-                                                || peer.getNamespaceSelector() != null)
+                        .filter(peer ->
+                                peer.getPodSelector() != null
+                                        || peer.getNamespaceSelector() != null)
                         .map(peer -> PeerGroup.Selected.of(namespace, peer))
                         .toList(),
                 peers.stream().map(NetworkPolicyPeer::getIpBlock).filter(Objects::nonNull).toList(),

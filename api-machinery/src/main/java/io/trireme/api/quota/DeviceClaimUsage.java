@@ -55,36 +55,28 @@ record DeviceClaimUsage(RelatedObjects related) implements Usage {
         var usage = new TreeMap<String, Quantity>();
         usage.put(COUNT, Quantity.of(1));
         devicesByClass(claim)
-                .forEach(
-                        (name, amount) -> {
-                            usage.put(name + DEVICES, amount);
-                            usage.put(PodUsage.REQUESTS + PodUsage.DEVICE_CLASS + name, amount);
-                            related.deviceClass()
-                                    .apply(name)
-                                    .map(
-                                            found ->
-                                                    Fields.text(
-                                                            found, "spec", "extendedResourceName"))
-                                    .filter(resource -> !resource.isEmpty())
-                                    .ifPresent(
-                                            resource ->
-                                                    usage.merge(
-                                                            PodUsage.REQUESTS + resource,
-                                                            amount,
-                                                            Quantity::add));
-                        });
+                .forEach((name, amount) -> {
+                    usage.put(name + DEVICES, amount);
+                    usage.put(PodUsage.REQUESTS + PodUsage.DEVICE_CLASS + name, amount);
+                    related.deviceClass()
+                            .apply(name)
+                            .map(found -> Fields.text(found, "spec", "extendedResourceName"))
+                            .filter(resource -> !resource.isEmpty())
+                            .ifPresent(resource ->
+                                    usage.merge(
+                                            PodUsage.REQUESTS + resource, amount, Quantity::add));
+                });
         // The pod's own requests are charged already.
         findRequestingPod(claim)
                 .map(podUsage)
                 .orElse(Map.of())
-                .forEach(
-                        (name, charged) ->
-                                usage.computeIfPresent(
-                                        name,
-                                        (_, amount) ->
-                                                amount.compareTo(charged) > 0
-                                                        ? amount.add(charged.negate())
-                                                        : null));
+                .forEach((name, charged) ->
+                        usage.computeIfPresent(
+                                name,
+                                (_, amount) ->
+                                        amount.compareTo(charged) > 0
+                                                ? amount.add(charged.negate())
+                                                : null));
         return usage;
     }
 
@@ -105,9 +97,8 @@ record DeviceClaimUsage(RelatedObjects related) implements Usage {
             return named.equals(Fields.text(claim, "metadata", "name"));
         }
         var age =
-                Comparator.comparing(
-                                (ObjectNode one) ->
-                                        Fields.text(one, "metadata", "creationTimestamp"))
+                Comparator.comparing((ObjectNode one) ->
+                                Fields.text(one, "metadata", "creationTimestamp"))
                         .thenComparing(one -> Fields.text(one, "metadata", "name"));
         boolean isNew = Fields.empty(claim.path("metadata"), "resourceVersion");
         return related.claims().get().stream()
@@ -117,10 +108,8 @@ record DeviceClaimUsage(RelatedObjects related) implements Usage {
 
     private static boolean isOwnedBy(ObjectNode claim, ObjectNode pod) {
         return findOwner(claim)
-                .filter(
-                        owner ->
-                                Fields.text(owner, "uid")
-                                        .equals(Fields.text(pod, "metadata", "uid")))
+                .filter(owner ->
+                        Fields.text(owner, "uid").equals(Fields.text(pod, "metadata", "uid")))
                 .isPresent();
     }
 
@@ -129,11 +118,10 @@ record DeviceClaimUsage(RelatedObjects related) implements Usage {
             return Optional.empty();
         }
         return Fields.objects(claim, "metadata", "ownerReferences").stream()
-                .filter(
-                        owner ->
-                                Fields.flag(owner, "controller")
-                                        && Fields.text(owner, "kind").equals("Pod")
-                                        && Fields.text(owner, "apiVersion").equals("v1"))
+                .filter(owner ->
+                        Fields.flag(owner, "controller")
+                                && Fields.text(owner, "kind").equals("Pod")
+                                && Fields.text(owner, "apiVersion").equals("v1"))
                 .findFirst();
     }
 

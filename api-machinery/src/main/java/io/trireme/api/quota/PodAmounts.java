@@ -26,9 +26,8 @@ public final class PodAmounts {
     static SortedMap<String, Quantity> limits(ObjectNode pod) {
         var total = together(pod, "limits");
         ContainerAmounts.of(Fields.at(pod, "spec", "overhead"))
-                .forEach(
-                        (name, amount) ->
-                                total.computeIfPresent(name, (_, limit) -> limit.add(amount)));
+                .forEach((name, amount) ->
+                        total.computeIfPresent(name, (_, limit) -> limit.add(amount)));
         return total;
     }
 
@@ -37,12 +36,11 @@ public final class PodAmounts {
                 ContainerAmounts.together(
                         pod.path("spec"), container -> amounts(pod, container, list));
         ContainerAmounts.of(Fields.at(pod, "spec", "resources", list))
-                .forEach(
-                        (name, amount) -> {
-                            if (ContainerAmounts.isForPods(name)) {
-                                total.put(name, amount);
-                            }
-                        });
+                .forEach((name, amount) -> {
+                    if (ContainerAmounts.isForPods(name)) {
+                        total.put(name, amount);
+                    }
+                });
         return total;
     }
 

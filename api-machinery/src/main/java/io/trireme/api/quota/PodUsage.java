@@ -114,22 +114,20 @@ record PodUsage() implements Usage {
             SortedMap<String, Quantity> requests, SortedMap<String, Quantity> limits) {
         var usage = new TreeMap<String, Quantity>();
         usage.put(PODS, Quantity.of(1));
-        requests.forEach(
-                (name, amount) -> {
-                    boolean compute = COMPUTE.contains(name) || name.startsWith(HUGE_PAGES);
-                    if (compute) {
-                        usage.put(name, amount);
-                    }
-                    if (compute || isExtended(name)) {
-                        usage.put(REQUESTS + name, amount);
-                    }
-                });
-        limits.forEach(
-                (name, amount) -> {
-                    if (COMPUTE.contains(name)) {
-                        usage.put(LIMITS + name, amount);
-                    }
-                });
+        requests.forEach((name, amount) -> {
+            boolean compute = COMPUTE.contains(name) || name.startsWith(HUGE_PAGES);
+            if (compute) {
+                usage.put(name, amount);
+            }
+            if (compute || isExtended(name)) {
+                usage.put(REQUESTS + name, amount);
+            }
+        });
+        limits.forEach((name, amount) -> {
+            if (COMPUTE.contains(name)) {
+                usage.put(LIMITS + name, amount);
+            }
+        });
         return usage;
     }
 

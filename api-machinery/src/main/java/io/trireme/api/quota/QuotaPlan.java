@@ -112,10 +112,9 @@ public final class QuotaPlan {
             var after = sum(used(quota), requested);
             var exceeded = new TreeSet<>(requested.keySet());
             // Who gives something back is not refused because others have too much.
-            exceeded.removeIf(
-                    name ->
-                            requested.get(name).signum() < 0
-                                    || after.get(name).compareTo(hard(quota).get(name)) <= 0);
+            exceeded.removeIf(name ->
+                    requested.get(name).signum() < 0
+                            || after.get(name).compareTo(hard(quota).get(name)) <= 0);
             if (limited && !exceeded.isEmpty()) {
                 return exceeded(quota, requested, exceeded);
             }

@@ -126,20 +126,16 @@ public final class Recount {
         used.keySet().retainAll(limits);
         // Pods and claims add to the same limit for an extended resource.
         var sums = new TreeMap<String, Quantity>();
-        uses.forEach(
-                (resource, all) -> {
-                    var usage = usage(resource);
+        uses.forEach((resource, all) -> {
+            var usage = usage(resource);
 
-                    limits.stream()
-                            .filter(usage::counts)
-                            .forEach(limit -> sums.putIfAbsent(limit, Quantity.ZERO));
-                    all.forEach(
-                            one ->
-                                    one.forEach(
-                                            (name, amount) ->
-                                                    sums.computeIfPresent(
-                                                            name, (_, sum) -> sum.add(amount))));
-                });
+            limits.stream()
+                    .filter(usage::counts)
+                    .forEach(limit -> sums.putIfAbsent(limit, Quantity.ZERO));
+            all.forEach(one ->
+                    one.forEach((name, amount) ->
+                            sums.computeIfPresent(name, (_, sum) -> sum.add(amount))));
+        });
         used.putAll(sums);
         return used;
     }

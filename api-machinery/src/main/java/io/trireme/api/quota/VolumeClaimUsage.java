@@ -35,11 +35,10 @@ record VolumeClaimUsage() implements Usage {
                                 "allocatedResources",
                                 "currentVolumeAttributesClassName",
                                 "modifyVolumeStatus")
-                        .anyMatch(
-                                field ->
-                                        !Fields.same(
-                                                Fields.at(claim, "status", field),
-                                                Fields.at(before, "status", field)));
+                        .anyMatch(field ->
+                                !Fields.same(
+                                        Fields.at(claim, "status", field),
+                                        Fields.at(before, "status", field)));
     }
 
     @Override

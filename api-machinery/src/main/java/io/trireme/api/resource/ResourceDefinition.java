@@ -57,10 +57,8 @@ public record ResourceDefinition(
 
     /** In which form its objects are stored. */
     public GroupVersionKind storageKind() {
-        return custom.map(
-                        traits ->
-                                new GroupVersionKind(
-                                        kind.group(), traits.storageVersion(), kind.kind()))
+        return custom.map(traits ->
+                        new GroupVersionKind(kind.group(), traits.storageVersion(), kind.kind()))
                 .orElse(kind);
     }
 

@@ -42,11 +42,10 @@ public final class SchemaCatalog {
         // Not computeIfAbsent: names that are not there must not be kept.
         return declaration(definitionName)
                 .map(json -> DeclaredSchema.definition(definitionName, json, this::require))
-                .map(
-                        schema -> {
-                            Schema earlier = schemas.putIfAbsent(definitionName, schema);
-                            return earlier == null ? schema : earlier;
-                        });
+                .map(schema -> {
+                    Schema earlier = schemas.putIfAbsent(definitionName, schema);
+                    return earlier == null ? schema : earlier;
+                });
     }
 
     /**

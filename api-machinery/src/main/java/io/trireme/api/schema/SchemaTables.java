@@ -28,22 +28,20 @@ final class SchemaTables {
     static Map<String, String> kinds() {
         Map<String, String> kinds = new LinkedHashMap<>();
         lines("kinds")
-                .forEach(
-                        line -> {
-                            int tab = line.lastIndexOf('\t');
-                            kinds.put(line.substring(0, tab), line.substring(tab + 1));
-                        });
+                .forEach(line -> {
+                    int tab = line.lastIndexOf('\t');
+                    kinds.put(line.substring(0, tab), line.substring(tab + 1));
+                });
         return kinds;
     }
 
     private static Map<String, String> load(String table) {
         Map<String, String> declarations = new LinkedHashMap<>();
         lines(table)
-                .forEach(
-                        line -> {
-                            int tab = line.indexOf('\t');
-                            declarations.put(line.substring(0, tab), line.substring(tab + 1));
-                        });
+                .forEach(line -> {
+                    int tab = line.indexOf('\t');
+                    declarations.put(line.substring(0, tab), line.substring(tab + 1));
+                });
         return declarations;
     }
 

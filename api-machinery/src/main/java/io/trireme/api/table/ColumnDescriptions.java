@@ -26,13 +26,12 @@ final class ColumnDescriptions {
                                 .flatMap(definition -> definition.columns().stream()))
                 .map(PrinterColumn::describedBy)
                 .filter(field -> !field.isEmpty())
-                .forEach(
-                        field -> {
-                            int space = field.indexOf(' ');
-                            descriptions
-                                    .ofField(field.substring(0, space), field.substring(space + 1))
-                                    .ifPresent(text -> texts.put(field, text));
-                        });
+                .forEach(field -> {
+                    int space = field.indexOf(' ');
+                    descriptions
+                            .ofField(field.substring(0, space), field.substring(space + 1))
+                            .ifPresent(text -> texts.put(field, text));
+                });
         return Map.copyOf(texts);
     }
 

@@ -41,14 +41,13 @@ final class NodeRow {
     private static String roles(ObjectNode node) {
         var roles = new TreeSet<String>();
         Fields.at(node, "metadata", "labels")
-                .forEachEntry(
-                        (key, value) -> {
-                            if (key.startsWith(ROLE_PREFIX)) {
-                                roles.add(key.substring(ROLE_PREFIX.length()));
-                            } else if (key.equals(ROLE_LABEL)) {
-                                roles.add(value.stringValue(""));
-                            }
-                        });
+                .forEachEntry((key, value) -> {
+                    if (key.startsWith(ROLE_PREFIX)) {
+                        roles.add(key.substring(ROLE_PREFIX.length()));
+                    } else if (key.equals(ROLE_LABEL)) {
+                        roles.add(value.stringValue(""));
+                    }
+                });
         roles.remove("");
         return Cells.joinOrNone(roles);
     }

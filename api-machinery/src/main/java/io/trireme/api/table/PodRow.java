@@ -165,10 +165,9 @@ final class PodRow {
 
     private boolean hasCondition(String type) {
         return Fields.objects(status, "conditions").stream()
-                .anyMatch(
-                        one ->
-                                Fields.text(one, "type").equals(type)
-                                        && Fields.text(one, "status").equals("True"));
+                .anyMatch(one ->
+                        Fields.text(one, "type").equals(type)
+                                && Fields.text(one, "status").equals("True"));
     }
 
     private String address() {

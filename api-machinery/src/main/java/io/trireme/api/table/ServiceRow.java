@@ -92,11 +92,10 @@ final class ServiceRow {
     static void endpointSlice(Cells cells) {
         List<String> ports =
                 Fields.objects(cells.object(), "ports").stream()
-                        .map(
-                                port ->
-                                        Fields.has(port, "port")
-                                                ? Long.toString(Fields.number(port, "port"))
-                                                : "*")
+                        .map(port ->
+                                Fields.has(port, "port")
+                                        ? Long.toString(Fields.number(port, "port"))
+                                        : "*")
                         .toList();
         List<String> addresses =
                 Fields.objects(cells.object(), "endpoints").stream()

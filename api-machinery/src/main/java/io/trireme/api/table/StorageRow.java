@@ -100,10 +100,9 @@ final class StorageRow {
         var object = cells.object();
         boolean isDefault =
                 DEFAULT_ANNOTATIONS.stream()
-                        .anyMatch(
-                                name ->
-                                        Fields.text(object, "metadata", "annotations", name)
-                                                .equals("true"));
+                        .anyMatch(name ->
+                                Fields.text(object, "metadata", "annotations", name)
+                                        .equals("true"));
         cells.text(Fields.text(object, "metadata", "name") + (isDefault ? " (default)" : ""))
                 .textAt("provisioner")
                 .textOr("Delete", "reclaimPolicy")

@@ -101,10 +101,9 @@ final class WorkloadRow {
 
     private static boolean isTrue(ObjectNode job, String conditionType) {
         return Fields.objects(job, "status", "conditions").stream()
-                .anyMatch(
-                        condition ->
-                                Fields.text(condition, "type").equals(conditionType)
-                                        && Fields.text(condition, "status").equals("True"));
+                .anyMatch(condition ->
+                        Fields.text(condition, "type").equals(conditionType)
+                                && Fields.text(condition, "status").equals("True"));
     }
 
     private static String completions(ObjectNode job) {

@@ -18,9 +18,10 @@ class DeviceSelectorTest {
             JsonMapper.shared()
                     .readTree(
                             """
-            {"attributes": {"model": {"string": "a100"}, "x.io/cores": {"int": 8}, "ecc": {"bool": true},
-                            "firmware": {"version": "1.2.3"}},
-             "capacity": {"memory": {"value": "80Gi"}}}""");
+                            {"attributes": {"model": {"string": "a100"}, "x.io/cores": {"int": 8}, "ecc": {"bool": true},
+                                            "firmware": {"version": "1.2.3"}},
+                             "capacity": {"memory": {"value": "80Gi"}}}\
+                            """);
 
     @ParameterizedTest
     @ValueSource(

@@ -48,17 +48,14 @@ class ExpressionTest {
         return resource("expressions.txt")
                 .lines()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                .map(
-                        line -> {
-                            int arrow = line.lastIndexOf(" => ");
-                            String expression = line.substring(0, arrow);
-                            String expected = line.substring(arrow + 4);
-                            return DynamicTest.dynamicTest(
-                                    expression,
-                                    () ->
-                                            assertEquals(
-                                                    expected, print(evaluate(expression).value())));
-                        });
+                .map(line -> {
+                    int arrow = line.lastIndexOf(" => ");
+                    String expression = line.substring(0, arrow);
+                    String expected = line.substring(arrow + 4);
+                    return DynamicTest.dynamicTest(
+                            expression,
+                            () -> assertEquals(expected, print(evaluate(expression).value())));
+                });
     }
 
     private static Evaluation evaluate(String expression) throws ExpressionException {
@@ -109,7 +106,8 @@ class ExpressionTest {
                  | ..........^
                 ERROR: <input>:1:25: undeclared reference to 'nope' (in container '')
                  | self.name + 1 == 'a' || nope
-                 | ........................^""",
+                 | ........................^\
+                """,
                 e.getMessage());
     }
 
@@ -123,7 +121,8 @@ class ExpressionTest {
                 """
                 ERROR: <input>:1:5: expected type 'int' but found 'string'
                  | [1, 'a'].size() == 2 && {'a': 1}.size() == 1
-                 | ....^""",
+                 | ....^\
+                """,
                 e.getMessage());
     }
 

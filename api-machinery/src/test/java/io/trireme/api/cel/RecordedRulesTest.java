@@ -32,13 +32,12 @@ class RecordedRulesTest {
 
     private static List<String> expected(JsonNode causes) {
         return causes.valueStream()
-                .map(
-                        cause ->
-                                cause.path("field").asString()
-                                        + " "
-                                        + cause.path("reason").asString()
-                                        + " "
-                                        + cause.path("message").asString())
+                .map(cause ->
+                        cause.path("field").asString()
+                                + " "
+                                + cause.path("reason").asString()
+                                + " "
+                                + cause.path("message").asString())
                 .toList();
     }
 
@@ -53,17 +52,16 @@ class RecordedRulesTest {
         return recorded()
                 .path("declarations")
                 .valueStream()
-                .map(
-                        one ->
-                                DynamicTest.dynamicTest(
-                                        "rules " + one.findPath("x-kubernetes-validations"),
-                                        () ->
-                                                assertEquals(
-                                                        expected(one.path("causes")),
-                                                        found(
-                                                                CelCheck.declared(
-                                                                        one.path("schema"),
-                                                                        "spec.validation.openAPIV3Schema")))));
+                .map(one ->
+                        DynamicTest.dynamicTest(
+                                "rules " + one.findPath("x-kubernetes-validations"),
+                                () ->
+                                        assertEquals(
+                                                expected(one.path("causes")),
+                                                found(
+                                                        CelCheck.declared(
+                                                                one.path("schema"),
+                                                                "spec.validation.openAPIV3Schema")))));
     }
 
     @TestFactory
@@ -101,17 +99,16 @@ class RecordedRulesTest {
     /** A merge patch (RFC 7396). */
     static ObjectNode merged(ObjectNode object, ObjectNode patch) {
         var merged = object.deepCopy();
-        patch.forEachEntry(
-                (name, value) -> {
-                    if (value.isNull()) {
-                        merged.remove(name);
-                    } else if (value instanceof ObjectNode changes
-                            && merged.path(name) instanceof ObjectNode inside) {
-                        merged.set(name, merged(inside, changes));
-                    } else {
-                        merged.set(name, value);
-                    }
-                });
+        patch.forEachEntry((name, value) -> {
+            if (value.isNull()) {
+                merged.remove(name);
+            } else if (value instanceof ObjectNode changes
+                    && merged.path(name) instanceof ObjectNode inside) {
+                merged.set(name, merged(inside, changes));
+            } else {
+                merged.set(name, value);
+            }
+        });
         return merged;
     }
 }

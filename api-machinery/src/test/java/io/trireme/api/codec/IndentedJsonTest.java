@@ -34,7 +34,8 @@ final class IndentedJsonTest {
               "f": {
                 "g": ""
               }
-            }""";
+            }\
+            """;
 
     private static String indented(String json) {
         return new String(IndentedJson.of(json.getBytes(UTF_8)), UTF_8);

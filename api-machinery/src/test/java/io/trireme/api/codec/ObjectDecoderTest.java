@@ -100,7 +100,8 @@ class ObjectDecoderTest {
                                 utf8(
                                         """
                                         {"metadata":{"name":"a","labels":null},"kind":"ConfigMap",
-                                        "apiVersion":"v1","data":{"k":"v"},"dta":1}"""));
+                                        "apiVersion":"v1","data":{"k":"v"},"dta":1}\
+                                        """));
 
         Decoded decoded = ObjectDecoder.conform(tree, CONFIG_MAP);
 

@@ -52,7 +52,8 @@ final class SelectedFieldsTest {
         String json =
                 """
                 {"kind":"Pod","metadata":{"name":"a","labels":{"app":"web"},"uid":"1"},\
-                "spec":{"containers":[{"name":"c"}],"nodeName":"n"},"status":{"phase":"Running"}}""";
+                "spec":{"containers":[{"name":"c"}],"nodeName":"n"},"status":{"phase":"Running"}}\
+                """;
 
         var paths =
                 List.of(
@@ -64,7 +65,8 @@ final class SelectedFieldsTest {
         assertEquals(
                 """
                 {"metadata":{"name":"a","labels":{"app":"web"}},\
-                "spec":{"nodeName":"n"},"status":{}}""",
+                "spec":{"nodeName":"n"},"status":{}}\
+                """,
                 read(json, paths));
     }
 

@@ -12,7 +12,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WithoutManagedFieldsTest {
     private static final String FIELDS =
             """
-            [{"fieldsV1":{"f:a":{"k:{\\"ip\\":\\"10.0.0.7\\"}":{},"k:]}":{}}},"time":null},{"n":-1.5e+3}]""";
+            [{"fieldsV1":{"f:a":{"k:{\\"ip\\":\\"10.0.0.7\\"}":{},"k:]}":{}}},"time":null},{"n":-1.5e+3}]\
+            """;
 
     private static String cut(String object) {
         return new String(WithoutManagedFields.ofObject(object.getBytes(UTF_8)), UTF_8);

@@ -45,15 +45,14 @@ final class DefinitionStatusTest {
     private static String condition(ObjectNode definition, String type) {
         return Fields.objects(definition, "status", "conditions").stream()
                 .filter(one -> Fields.text(one, "type").equals(type))
-                .map(
-                        one ->
-                                Fields.text(one, "status")
-                                        + " "
-                                        + Fields.text(one, "reason")
-                                        + ": "
-                                        + Fields.text(one, "message")
-                                        + " since "
-                                        + Fields.text(one, "lastTransitionTime"))
+                .map(one ->
+                        Fields.text(one, "status")
+                                + " "
+                                + Fields.text(one, "reason")
+                                + ": "
+                                + Fields.text(one, "message")
+                                + " since "
+                                + Fields.text(one, "lastTransitionTime"))
                 .findFirst()
                 .orElse("none");
     }

@@ -31,14 +31,13 @@ final class MergedDiscoveryTest {
 
     private static List<String> names(JsonNode list, String... path) {
         return list.valueStream()
-                .map(
-                        one -> {
-                            var node = one;
-                            for (var step : path) {
-                                node = node.path(step);
-                            }
-                            return node.asString();
-                        })
+                .map(one -> {
+                    var node = one;
+                    for (var step : path) {
+                        node = node.path(step);
+                    }
+                    return node.asString();
+                })
                 .toList();
     }
 

@@ -28,16 +28,10 @@ public interface FuzzSuite {
                 targets.stream().map(target -> dynamicTest(target.name(), target::checkSeeds));
         Stream<DynamicTest> fuzzing =
                 Stream.ofNullable(Integer.getInteger("fuzz.seconds"))
-                        .map(
-                                seconds ->
-                                        dynamicTest(
-                                                "Jazzer",
-                                                () ->
-                                                        Fuzzer.run(
-                                                                getClass(),
-                                                                targets,
-                                                                directory,
-                                                                seconds)));
+                        .map(seconds ->
+                                dynamicTest(
+                                        "Jazzer",
+                                        () -> Fuzzer.run(getClass(), targets, directory, seconds)));
         return Stream.concat(seeds, fuzzing);
     }
 }

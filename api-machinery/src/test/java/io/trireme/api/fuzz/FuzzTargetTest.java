@@ -17,10 +17,9 @@ final class FuzzTargetTest {
     }
 
     private static FuzzTarget throwing(Exception error) {
-        return target(
-                _ -> {
-                    throw error;
-                });
+        return target(_ -> {
+            throw error;
+        });
     }
 
     @Test

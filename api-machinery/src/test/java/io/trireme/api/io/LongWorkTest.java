@@ -36,13 +36,11 @@ class LongWorkTest {
         var calls = new ArrayList<FutureTask<Boolean>>();
         for (int i = 0; i <= LongWork.THREADS_MAX; i++) {
             calls.add(
-                    start(
-                            () ->
-                                    LongWork.call(
-                                            () -> {
-                                                running.countDown();
-                                                return running.await(1, TimeUnit.MINUTES);
-                                            })));
+                    start(() ->
+                            LongWork.call(() -> {
+                                running.countDown();
+                                return running.await(1, TimeUnit.MINUTES);
+                            })));
         }
         for (var call : calls) {
             assertTrue(call.get());
@@ -54,12 +52,10 @@ class LongWorkTest {
         var failure = new IOException("the client is gone");
 
         var call =
-                start(
-                        () ->
-                                LongWork.call(
-                                        () -> {
-                                            throw failure;
-                                        }));
+                start(() ->
+                        LongWork.call(() -> {
+                            throw failure;
+                        }));
 
         assertSame(failure, assertThrows(ExecutionException.class, call::get).getCause());
     }
@@ -67,15 +63,13 @@ class LongWorkTest {
     @Test
     void interruptEndsABlockedTask() {
         var call =
-                start(
-                        () -> {
-                            var caller = Thread.currentThread();
-                            return LongWork.call(
-                                    () -> {
-                                        caller.interrupt();
-                                        return new CountDownLatch(1).await(1, TimeUnit.MINUTES);
-                                    });
-                        });
+                start(() -> {
+                    var caller = Thread.currentThread();
+                    return LongWork.call(() -> {
+                        caller.interrupt();
+                        return new CountDownLatch(1).await(1, TimeUnit.MINUTES);
+                    });
+                });
 
         assertInstanceOf(
                 InterruptedException.class,
@@ -85,11 +79,10 @@ class LongWorkTest {
     @Test
     void interruptThatTheTaskIgnoresStaysWithTheCaller() throws Exception {
         var call =
-                start(
-                        () -> {
-                            LongWork.run(Thread.currentThread()::interrupt);
-                            return Thread.interrupted();
-                        });
+                start(() -> {
+                    LongWork.run(Thread.currentThread()::interrupt);
+                    return Thread.interrupted();
+                });
 
         assertTrue(call.get());
     }

@@ -105,11 +105,10 @@ class OpenApiDocumentsTest {
     private static boolean carriesDefaults(JsonNode schema) {
         return schema.has("default")
                 || schema.properties().stream()
-                        .flatMap(
-                                entry ->
-                                        entry.getKey().equals("properties")
-                                                ? entry.getValue().valueStream()
-                                                : Stream.of(entry.getValue()))
+                        .flatMap(entry ->
+                                entry.getKey().equals("properties")
+                                        ? entry.getValue().valueStream()
+                                        : Stream.of(entry.getValue()))
                         .anyMatch(OpenApiDocumentsTest::carriesDefaults)
                 || (schema.isArray()
                         && schema.valueStream().anyMatch(OpenApiDocumentsTest::carriesDefaults));

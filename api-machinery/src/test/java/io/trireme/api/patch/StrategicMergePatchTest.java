@@ -94,21 +94,18 @@ class StrategicMergePatchTest {
     @Provide
     Arbitrary<ObjectNode> podSpecs() {
         var names = Arbitraries.of("a", "b", "c", "d").list().uniqueElements().ofMaxSize(4);
-        return names.flatMap(
-                containers ->
-                        names.map(
-                                selectors -> {
-                                    var spec = JSON.createObjectNode();
-                                    var list = spec.putArray("containers");
-                                    containers.forEach(
-                                            name ->
-                                                    list.addObject()
-                                                            .put("name", name)
-                                                            .put("image", "i" + containers.size()));
-                                    var map = spec.putObject("nodeSelector");
-                                    selectors.forEach(key -> map.put(key, "" + selectors.size()));
-                                    return spec;
-                                }));
+        return names.flatMap(containers ->
+                names.map(selectors -> {
+                    var spec = JSON.createObjectNode();
+                    var list = spec.putArray("containers");
+                    containers.forEach(name ->
+                            list.addObject()
+                                    .put("name", name)
+                                    .put("image", "i" + containers.size()));
+                    var map = spec.putObject("nodeSelector");
+                    selectors.forEach(key -> map.put(key, "" + selectors.size()));
+                    return spec;
+                }));
     }
 
     /** JSON whose words need no quotes. */

@@ -16,7 +16,8 @@ final class TouchedOrderTest {
     void mergePatchSortsTheTopAndWhatItReachedInto() {
         assertEquals(
                 """
-                {"a":{"d":1,"c":2},"z":{"x":1,"y":2}}""",
+                {"a":{"d":1,"c":2},"z":{"x":1,"y":2}}\
+                """,
                 TouchedOrder.ofMerge(
                                 json("{\"z\":{\"x\":1},\"a\":3}"),
                                 json("{\"z\":{\"y\":2,\"x\":1},\"a\":{\"d\":1,\"c\":2}}"))
@@ -32,7 +33,8 @@ final class TouchedOrderTest {
                                         + "{\"op\":\"move\",\"from\":\"/b~1c/x\",\"path\":\"/n\"}]");
         assertEquals(
                 """
-                {"b/c":{"d":1,"e":2},"m":[{"p":2,"q":1},{"y":1,"x":2}],"n":{"t":1,"s":2}}""",
+                {"b/c":{"d":1,"e":2},"m":[{"p":2,"q":1},{"y":1,"x":2}],"n":{"t":1,"s":2}}\
+                """,
                 TouchedOrder.ofJson(
                                 operations,
                                 json(

@@ -17,10 +17,8 @@ final class PemBlockTest {
 
     private static List<String> blocks(String text) {
         return PemBlock.all(text.getBytes(US_ASCII)).stream()
-                .map(
-                        block ->
-                                (block.hasHeaders() ? "headers, " : "")
-                                        + new String(block.der(), US_ASCII))
+                .map(block ->
+                        (block.hasHeaders() ? "headers, " : "") + new String(block.der(), US_ASCII))
                 .toList();
     }
 

@@ -30,7 +30,8 @@ final class PodStandardTest {
         return labelled(
                         """
                         {"pod-security.kubernetes.io/enforce":"%s",
-                         "pod-security.kubernetes.io/enforce-version":"%s"}"""
+                         "pod-security.kubernetes.io/enforce-version":"%s"}\
+                        """
                                 .formatted(parts[0], parts[1]))
                 .enforce();
     }
@@ -40,7 +41,8 @@ final class PodStandardTest {
         var pod =
                 json(
                         """
-                        {"spec":{%s"containers":[{"name":"c","securityContext":%s}]}}"""
+                        {"spec":{%s"containers":[{"name":"c","securityContext":%s}]}}\
+                        """
                                 .formatted(spec == null ? "" : spec + ",", context));
         return standard(standard).violations(pod).stream()
                 .map(Violation::toString)
@@ -87,7 +89,8 @@ final class PodStandardTest {
         String context =
                 """
                 {"allowPrivilegeEscalation":false,"runAsNonRoot":true,
-                 "seccompProfile":{"type":"Localhost"},"capabilities":{"drop":["ALL"],"add":["KILL"]}}""";
+                 "seccompProfile":{"type":"Localhost"},"capabilities":{"drop":["ALL"],"add":["KILL"]}}\
+                """;
         String volume =
                 "\"volumes\":[{\"name\":\"v\",\"hostPath\":{}},{\"name\":\"i\",\"image\":{}}]";
         assertEquals(
@@ -101,7 +104,8 @@ final class PodStandardTest {
     void settingsOfThePodCountForItsContainers() {
         String pod =
                 """
-                "securityContext":{"runAsNonRoot":true,"seccompProfile":{"type":"RuntimeDefault"}}""";
+                "securityContext":{"runAsNonRoot":true,"seccompProfile":{"type":"RuntimeDefault"}}\
+                """;
         String context =
                 "{\"allowPrivilegeEscalation\":false,\"capabilities\":{\"drop\":[\"ALL\"]}}";
         assertEquals("", violations("restricted:latest", pod, context));
@@ -112,7 +116,8 @@ final class PodStandardTest {
         String context =
                 """
                 {"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"runAsUser":0,
-                 "seccompProfile":{"type":"RuntimeDefault"}}""";
+                 "seccompProfile":{"type":"RuntimeDefault"}}\
+                """;
         assertEquals("", violations("restricted:v1.35", "\"hostUsers\":false", context));
         assertEquals(
                 "runAsNonRoot != true (pod or container \"c\" must set"
@@ -128,7 +133,8 @@ final class PodStandardTest {
                         """
                         {"pod-security.kubernetes.io/enforce":"high",
                          "pod-security.kubernetes.io/enforce-version":"1.30",
-                         "pod-security.kubernetes.io/warn":"low"}""");
+                         "pod-security.kubernetes.io/warn":"low"}\
+                        """);
         assertEquals("restricted:latest", standards.enforce().toString());
         assertEquals("privileged:latest", standards.warn().toString());
         assertEquals(

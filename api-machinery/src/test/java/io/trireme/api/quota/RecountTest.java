@@ -35,18 +35,18 @@ final class RecountTest {
     private static ObjectNode pod(String cpu, String more) {
         return object(
                 """
-                {"spec":{"containers":[{"name":"c","resources":{"requests":{"cpu":"%s"}}}]}%s}"""
+                {"spec":{"containers":[{"name":"c","resources":{"requests":{"cpu":"%s"}}}]}%s}\
+                """
                         .formatted(cpu, more));
     }
 
     private static String used(ObjectNode quota, Map<GroupResource, List<ObjectNode>> objects) {
         var recount = Recount.of(quota, RelatedObjects.NONE);
         var uses = new LinkedHashMap<GroupResource, List<SortedMap<String, Quantity>>>();
-        objects.forEach(
-                (resource, all) ->
-                        uses.put(
-                                resource,
-                                all.stream().map(one -> recount.use(resource, one, NOW)).toList()));
+        objects.forEach((resource, all) ->
+                uses.put(
+                        resource,
+                        all.stream().map(one -> recount.use(resource, one, NOW)).toList()));
         return recount.used(uses).toString();
     }
 
@@ -82,7 +82,8 @@ final class RecountTest {
                 object(
                         """
                         {"spec":{"hard":{"pods":"1","requests.cpu":"1","limits.cpu":"1","configmaps":"9"}},
-                        "status":{"used":{"pods":"7","secrets":"3"}}}""");
+                        "status":{"used":{"pods":"7","secrets":"3"}}}\
+                        """);
 
         var used =
                 used(
@@ -106,7 +107,8 @@ final class RecountTest {
                 object(
                         """
                         {"spec":{"hard":{"pods":"9","count/widgets.example.com":"9"}},
-                        "status":{"used":{"pods":"1","count/widgets.example.com":"5"}}}""");
+                        "status":{"used":{"pods":"1","count/widgets.example.com":"5"}}}\
+                        """);
 
         var used = used(quota, Map.of(PODS, List.of()));
 
@@ -119,12 +121,14 @@ final class RecountTest {
                 object(
                         """
                         {"spec":{"hard":{"pods":"9"},"scopes":["BestEffort"],"scopeSelector":
-                        {"matchExpressions":[{"scopeName":"PriorityClass","operator":"In","values":["low"]}]}}}""");
+                        {"matchExpressions":[{"scopeName":"PriorityClass","operator":"In","values":["low"]}]}}}\
+                        """);
         var pods =
                 List.of(
                         object(
                                 """
-                                {"spec":{"priorityClassName":"low"},"status":{"qosClass":"BestEffort"}}"""),
+                                {"spec":{"priorityClassName":"low"},"status":{"qosClass":"BestEffort"}}\
+                                """),
                         object("{\"status\":{\"qosClass\":\"BestEffort\"}}"),
                         object("{\"spec\":{\"priorityClassName\":\"low\"}}"));
 
@@ -139,7 +143,8 @@ final class RecountTest {
                 pod(
                         "1",
                         """
-                        ,"metadata":{"deletionGracePeriodSeconds":30,"deletionTimestamp":"%s"}"""
+                        ,"metadata":{"deletionGracePeriodSeconds":30,"deletionTimestamp":"%s"}\
+                        """
                                 .formatted(NOW.minusSeconds(secondsAgo)));
 
         var used = used(quota, Map.of(PODS, List.of(pod)));

@@ -45,7 +45,8 @@ final class UsageTest {
                           {"name":"first","resources":{"requests":{"cpu":"1"}}}],
                         "containers":[
                           {"name":"a","resources":{"requests":{"cpu":"300m","example.com/gpu":"2"}}},
-                          {"name":"b","resources":{"requests":{"cpu":"400m"},"limits":{"memory":"1Gi"}}}]}}"""));
+                          {"name":"b","resources":{"requests":{"cpu":"400m"},"limits":{"memory":"1Gi"}}}]}}\
+                        """));
     }
 
     @Test
@@ -59,7 +60,8 @@ final class UsageTest {
                         usage("", "pods"),
                         """
                         {"spec":{"containers":[{"name":"a","resources":
-                          {"requests":{"deviceclass.resource.kubernetes.io/gpu":"2"}}}]}}"""));
+                          {"requests":{"deviceclass.resource.kubernetes.io/gpu":"2"}}}]}}\
+                        """));
     }
 
     @Test
@@ -70,7 +72,8 @@ final class UsageTest {
                         usage("", "pods"),
                         """
                         {"spec":{"containers":[{"name":"a","resources":{"requests":{"cpu":"1"}}}]},
-                        "status":{"phase":"Failed"}}"""));
+                        "status":{"phase":"Failed"}}\
+                        """));
     }
 
     @Test
@@ -81,7 +84,8 @@ final class UsageTest {
                         usage("", "pods"),
                         """
                         {"spec":{"containers":[{"name":"a","resources":{"requests":{"cpu":"1"}}}]},
-                        "status":{"containerStatuses":[{"name":"a","allocatedResources":{"cpu":"2"}}]}}"""));
+                        "status":{"containerStatuses":[{"name":"a","allocatedResources":{"cpu":"2"}}]}}\
+                        """));
     }
 
     @Test
@@ -92,7 +96,8 @@ final class UsageTest {
                         usage("", "pods"),
                         """
                         {"spec":{"resources":{"requests":{"cpu":"2"}},
-                        "containers":[{"name":"a","resources":{"requests":{"cpu":"1"}}}]}}"""));
+                        "containers":[{"name":"a","resources":{"requests":{"cpu":"1"}}}]}}\
+                        """));
     }
 
     @Test
@@ -104,7 +109,8 @@ final class UsageTest {
                         {"spec":{"priorityClassName":"high","activeDeadlineSeconds":5,"affinity":{
                         "podAffinity":{"preferredDuringSchedulingIgnoredDuringExecution":[
                         {"podAffinityTerm":{"namespaces":["x"]}}]}}},
-                        "status":{"qosClass":"Burstable"}}""");
+                        "status":{"qosClass":"Burstable"}}\
+                        """);
         for (var name :
                 List.of(
                         "Terminating",
@@ -129,7 +135,8 @@ final class UsageTest {
                 object(
                         """
                         {"spec":{"scopes":["NotTerminating"]},
-                        "status":{"hard":{"configmaps":"1","pods":"1"}}}""");
+                        "status":{"hard":{"configmaps":"1","pods":"1"}}}\
+                        """);
         assertFalse(QuotaPlan.counts(quota, usage("", "configmaps"), object("{}")));
         assertTrue(QuotaPlan.counts(quota, usage("", "pods"), object("{\"spec\":{}}")));
     }
@@ -147,7 +154,8 @@ final class UsageTest {
                         usage("", "services"),
                         """
                         {"spec":{"type":"LoadBalancer","allocateLoadBalancerNodePorts":false,
-                        "ports":[{"port":1,"nodePort":30001},{"port":2}]}}"""));
+                        "ports":[{"port":1,"nodePort":30001},{"port":2}]}}\
+                        """));
     }
 
     @Test
@@ -165,7 +173,8 @@ final class UsageTest {
                         {"name":"a","exactly":{"deviceClassName":"big","allocationMode":"All"}},
                         {"name":"b","firstAvailable":[
                           {"deviceClassName":"big","count":2},{"deviceClassName":"big","count":1},
-                          {"deviceClassName":"small","count":3}]}]}}}"""));
+                          {"deviceClassName":"small","count":3}]}]}}}\
+                        """));
     }
 
     @Test

@@ -34,7 +34,8 @@ class SchemaDefaultsTest {
         assertEquals(
                 """
                 {"list":[{"on":false},{"on":true}],"map":{"a":{"n":1}},\
-                "box":{"color":"red"},"size":3}""",
+                "box":{"color":"red"},"size":3}\
+                """,
                 applied("{\"list\":[{\"on\":false},{}],\"map\":{\"a\":{}}}"));
     }
 

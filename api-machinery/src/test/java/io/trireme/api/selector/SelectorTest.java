@@ -79,7 +79,8 @@ class SelectorTest {
                                 {"matchLabels":{"b":"1"},"matchExpressions":[
                                  {"key":"a","operator":"NotIn","values":["y","x"]},
                                  {"key":"c","operator":"Exists"},
-                                 {"key":"d","operator":"DoesNotExist"}]}""");
+                                 {"key":"d","operator":"DoesNotExist"}]}\
+                                """);
         assertEquals("a notin (x,y),b=1,c,!d", LabelSelector.of(object).toString());
     }
 
@@ -101,15 +102,14 @@ class SelectorTest {
         var operator = Arbitraries.of("=", "==", "!=", " in ", " notin ", "", "!");
         var one =
                 Combinators.combine(word, operator, word.list().ofMaxSize(3))
-                        .as(
-                                (key, op, values) ->
-                                        switch (op) {
-                                            case "" -> key;
-                                            case "!" -> "!" + key;
-                                            case " in ", " notin " ->
-                                                    key + op + "(" + String.join(",", values) + ")";
-                                            default -> key + op + String.join("", values);
-                                        });
+                        .as((key, op, values) ->
+                                switch (op) {
+                                    case "" -> key;
+                                    case "!" -> "!" + key;
+                                    case " in ", " notin " ->
+                                            key + op + "(" + String.join(",", values) + ")";
+                                    default -> key + op + String.join("", values);
+                                });
         return one.list().ofMaxSize(4).map(parts -> String.join(",", parts));
     }
 

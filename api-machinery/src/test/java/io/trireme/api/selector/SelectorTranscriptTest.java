@@ -38,19 +38,17 @@ class SelectorTranscriptTest {
                         .filter(exchange -> !exchange.message().contains("label not supported"))
                         .toList();
         return exchanges.stream()
-                .map(
-                        exchange ->
-                                DynamicTest.dynamicTest(
-                                        exchange.query().get(parameter),
-                                        () -> {
-                                            var text = exchange.query().get(parameter);
-                                            var refused =
-                                                    assertThrows(
-                                                            ApiStatusException.class,
-                                                            () -> parser.accept(text));
-                                            assertEquals(
-                                                    exchange.message(), refused.status().message());
-                                            assertTrue(refused.status().code() == 400);
-                                        }));
+                .map(exchange ->
+                        DynamicTest.dynamicTest(
+                                exchange.query().get(parameter),
+                                () -> {
+                                    var text = exchange.query().get(parameter);
+                                    var refused =
+                                            assertThrows(
+                                                    ApiStatusException.class,
+                                                    () -> parser.accept(text));
+                                    assertEquals(exchange.message(), refused.status().message());
+                                    assertTrue(refused.status().code() == 400);
+                                }));
     }
 }

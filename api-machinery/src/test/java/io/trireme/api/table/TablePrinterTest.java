@@ -66,10 +66,9 @@ class TablePrinterTest {
         samples.removeIf(sample -> definition(kind(sample.get("object"))).isEmpty());
         assertTrue(samples.size() > 60, "samples: " + samples.size());
         return samples.valueStream()
-                .map(
-                        sample ->
-                                DynamicTest.dynamicTest(
-                                        sample.get("case").stringValue(), () -> compare(sample)));
+                .map(sample ->
+                        DynamicTest.dynamicTest(
+                                sample.get("case").stringValue(), () -> compare(sample)));
     }
 
     private static void compare(JsonNode sample) {

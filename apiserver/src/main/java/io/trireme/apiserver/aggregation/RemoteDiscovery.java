@@ -166,17 +166,15 @@ public final class RemoteDiscovery implements AutoCloseable {
     private void publish(List<RemoteApi> all) {
         var list =
                 all.stream()
-                        .map(
-                                api -> {
-                                    var known = Optional.ofNullable(told.get(api.name()));
-                                    return new RemoteVersion(
-                                            api.version(),
-                                            api.groupPriority(),
-                                            api.versionPriority(),
-                                            known.map(Told::resources),
-                                            api.available()
-                                                    && known.map(Told::fresh).orElse(false));
-                                })
+                        .map(api -> {
+                            var known = Optional.ofNullable(told.get(api.name()));
+                            return new RemoteVersion(
+                                    api.version(),
+                                    api.groupPriority(),
+                                    api.versionPriority(),
+                                    known.map(Told::resources),
+                                    api.available() && known.map(Told::fresh).orElse(false));
+                        })
                         .toList();
         if (!list.equals(versions)) {
             versions = list;
@@ -224,12 +222,11 @@ public final class RemoteDiscovery implements AutoCloseable {
     private String openApi(RemoteApi api) throws InterruptedException {
         String url =
                 ask(api, INDEX)
-                        .map(
-                                index ->
-                                        index.path("paths")
-                                                .path("apis/" + api.version())
-                                                .path("serverRelativeURL")
-                                                .asString(""))
+                        .map(index ->
+                                index.path("paths")
+                                        .path("apis/" + api.version())
+                                        .path("serverRelativeURL")
+                                        .asString(""))
                         .orElse("");
         return url.startsWith(INDEX + api.root()) ? url : "";
     }

@@ -61,12 +61,9 @@ record UserMapping(
         return username.expressionUses(EMAIL_VERIFIED)
                 || extra.values().stream().anyMatch(one -> one.expressionUses(EMAIL_VERIFIED))
                 || claimRules.stream()
-                        .anyMatch(
-                                rule ->
-                                        rule instanceof ValidationRule.Condition condition
-                                                && condition
-                                                        .expression()
-                                                        .usesClaim(EMAIL_VERIFIED));
+                        .anyMatch(rule ->
+                                rule instanceof ValidationRule.Condition condition
+                                        && condition.expression().usesClaim(EMAIL_VERIFIED));
     }
 
     private static SortedMap<String, ClaimMapping> parseExtra(ConfigNode list) {

@@ -61,17 +61,15 @@ public record AuthorizationConfig(List<Entry> authorizers) {
     /** The links of the chain, in order. */
     public List<Link> links(NodeGraph graph, Link rbac, LongSupplier nanoTime) {
         return authorizers.stream()
-                .<Link>map(
-                        entry ->
-                                switch (entry) {
-                                    case BuiltIn.NODE -> new NodeAuthorizer(graph);
-                                    case BuiltIn.RBAC -> rbac;
-                                    case BuiltIn.ALWAYS_ALLOW -> _ -> Decision.ALLOW;
-                                    case BuiltIn.ALWAYS_DENY ->
-                                            _ -> Decision.noOpinion("Everything is forbidden.");
-                                    case Webhook webhook ->
-                                            new WebhookAuthorizer(webhook, nanoTime);
-                                })
+                .<Link>map(entry ->
+                        switch (entry) {
+                            case BuiltIn.NODE -> new NodeAuthorizer(graph);
+                            case BuiltIn.RBAC -> rbac;
+                            case BuiltIn.ALWAYS_ALLOW -> _ -> Decision.ALLOW;
+                            case BuiltIn.ALWAYS_DENY ->
+                                    _ -> Decision.noOpinion("Everything is forbidden.");
+                            case Webhook webhook -> new WebhookAuthorizer(webhook, nanoTime);
+                        })
                 .toList();
     }
 

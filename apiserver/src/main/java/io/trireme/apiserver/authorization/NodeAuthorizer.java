@@ -213,11 +213,10 @@ public final class NodeAuthorizer implements Authorizer.Link {
 
     private static boolean selects(String node, Attributes request) {
         return request.selectors().fieldRequirements().stream()
-                .anyMatch(
-                        one ->
-                                one.equal()
-                                        && one.field().equals("spec.nodeName")
-                                        && one.value().equals(node));
+                .anyMatch(one ->
+                        one.equal()
+                                && one.field().equals("spec.nodeName")
+                                && one.value().equals(node));
     }
 
     /** The node may have learned of its pod from another server, so a miss is checked again. */

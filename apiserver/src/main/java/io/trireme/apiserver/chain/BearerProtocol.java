@@ -63,12 +63,11 @@ final class BearerProtocol {
         }
         var headers = HttpHeaders.builder();
         request.headers()
-                .forEach(
-                        (name, value) -> {
-                            if (!name.equalsIgnoreCase(HEADER)) {
-                                headers.add(name, value);
-                            }
-                        });
+                .forEach((name, value) -> {
+                    if (!name.equalsIgnoreCase(HEADER)) {
+                        headers.add(name, value);
+                    }
+                });
         return request.withHeaders(headers.add(HEADER, String.join(", ", protocols)).build());
     }
 }

@@ -66,18 +66,16 @@ final class Impersonation {
                 && asked.groups.stream().allMatch(one -> may(user, "", "", "groups", "", one))
                 && (asked.uid.isEmpty() || may(user, "", group, "uids", "", asked.uid))
                 && asked.extra.entrySet().stream()
-                        .allMatch(
-                                extra ->
-                                        extra.getValue().stream()
-                                                .allMatch(
-                                                        value ->
-                                                                may(
-                                                                        user,
-                                                                        "",
-                                                                        group,
-                                                                        "userextras",
-                                                                        extra.getKey(),
-                                                                        value)));
+                        .allMatch(extra ->
+                                extra.getValue().stream()
+                                        .allMatch(value ->
+                                                may(
+                                                        user,
+                                                        "",
+                                                        group,
+                                                        "userextras",
+                                                        extra.getKey(),
+                                                        value)));
     }
 
     private boolean may(

@@ -73,13 +73,12 @@ final class NodeStreams implements AutoCloseable {
 
     private void abortRevoked() {
         var revoked = new HashMap<NodeCredential, Boolean>();
-        open.forEach(
-                (client, caller) -> {
-                    if (revoked.computeIfAbsent(caller, this::isRejected)) {
-                        open.remove(client);
-                        client.abort();
-                    }
-                });
+        open.forEach((client, caller) -> {
+            if (revoked.computeIfAbsent(caller, this::isRejected)) {
+                open.remove(client);
+                client.abort();
+            }
+        });
     }
 
     /** A node that cannot be checked has to repeat its request. */

@@ -231,11 +231,9 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
             var caller = identity.of(request);
             audit.authenticated(caller);
             if (info.longRunning()) {
-                held.client.ifPresent(
-                        client ->
-                                NodeCredential.find(caller, request)
-                                        .ifPresent(
-                                                credential -> nodeStreams.add(client, credential)));
+                held.client.ifPresent(client ->
+                        NodeCredential.find(caller, request)
+                                .ifPresent(credential -> nodeStreams.add(client, credential)));
             }
             requireValidTimeout(request, info);
             return audit.annotations()

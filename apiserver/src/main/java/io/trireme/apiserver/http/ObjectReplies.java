@@ -53,12 +53,11 @@ public final class ObjectReplies {
     private static Optional<MediaRange> chosen(ApiRequest request) {
         return AcceptHeader.of(request.headers()).ranges().stream()
                 .filter(range -> range.parameter("as").isEmpty())
-                .filter(
-                        range ->
-                                switch (range.type()) {
-                                    case JSON, YAML, PROTOBUF, "application/*", "*/*" -> true;
-                                    case String _ -> false;
-                                })
+                .filter(range ->
+                        switch (range.type()) {
+                            case JSON, YAML, PROTOBUF, "application/*", "*/*" -> true;
+                            case String _ -> false;
+                        })
                 .findFirst();
     }
 

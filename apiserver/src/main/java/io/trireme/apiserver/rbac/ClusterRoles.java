@@ -91,12 +91,11 @@ final class ClusterRoles {
     private void collect(Role role, List<PolicyRule> into, Set<String> seen) {
         into.addAll(role.rules);
         for (var selector : role.selectors) {
-            stored.forEach(
-                    (name, candidate) -> {
-                        if (selector.matches(candidate.labels) && seen.add(name)) {
-                            collect(candidate, into, seen);
-                        }
-                    });
+            stored.forEach((name, candidate) -> {
+                if (selector.matches(candidate.labels) && seen.add(name)) {
+                    collect(candidate, into, seen);
+                }
+            });
         }
     }
 }

@@ -123,10 +123,8 @@ public final class Escalation {
                 authorizer
                         .policy()
                         .findRules(kind, write.namespace(), name)
-                        .orElseThrow(
-                                () ->
-                                        new ApiStatusException(
-                                                ApiStatus.notFound(write.resource(), name)));
+                        .orElseThrow(() ->
+                                new ApiStatusException(ApiStatus.notFound(write.resource(), name)));
         confirm(write, rules);
     }
 

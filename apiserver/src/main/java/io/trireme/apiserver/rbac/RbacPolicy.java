@@ -101,9 +101,8 @@ public final class RbacPolicy {
      * @param changes by {@code namespace/name}; empty for a deleted object
      */
     void updateRoles(Map<String, Optional<ObjectNode>> changes) {
-        changes.forEach(
-                (path, role) ->
-                        roles.compute(path, (_, _) -> role.map(RbacPolicy::rulesOf).orElse(null)));
+        changes.forEach((path, role) ->
+                roles.compute(path, (_, _) -> role.map(RbacPolicy::rulesOf).orElse(null)));
     }
 
     /**
@@ -118,10 +117,8 @@ public final class RbacPolicy {
     private void updateBinding(String path, Optional<ObjectNode> binding) {
         String name = path.substring(path.indexOf('/') + 1);
         var given = binding.map(RbacPolicy::grantsOf).orElse(Map.of());
-        given.forEach(
-                (holder, grant) ->
-                        grants.computeIfAbsent(holder, _ -> new ConcurrentHashMap<>(2))
-                                .put(name, grant));
+        given.forEach((holder, grant) ->
+                grants.computeIfAbsent(holder, _ -> new ConcurrentHashMap<>(2)).put(name, grant));
         for (var holder : holders.getOrDefault(path, Set.of())) {
             if (!given.containsKey(holder)) {
                 grants.get(holder).remove(name);
@@ -219,17 +216,16 @@ public final class RbacPolicy {
 
     private List<PolicyRule> rulesOf(Grant grant, List<String> errors) {
         return findRules(grant.role.kind, grant.namespace, grant.role.name)
-                .orElseGet(
-                        () -> {
-                            String resource =
-                                    grant.role.kind.equals("ClusterRole") ? "clusterrole" : "role";
-                            errors.add(
-                                    resource
-                                            + ".rbac.authorization.k8s.io \""
-                                            + grant.role.name
-                                            + "\" not found");
-                            return List.of();
-                        });
+                .orElseGet(() -> {
+                    String resource =
+                            grant.role.kind.equals("ClusterRole") ? "clusterrole" : "role";
+                    errors.add(
+                            resource
+                                    + ".rbac.authorization.k8s.io \""
+                                    + grant.role.name
+                                    + "\" not found");
+                    return List.of();
+                });
     }
 
     /** Formats errors like a Kubernetes aggregate error. */

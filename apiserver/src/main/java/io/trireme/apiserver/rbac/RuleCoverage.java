@@ -70,10 +70,9 @@ final class RuleCoverage {
                 && part.resources().stream().allMatch(one -> resource(held.resources(), one))
                 && names
                 && part.nonResourceUrls().stream()
-                        .allMatch(
-                                url ->
-                                        held.nonResourceUrls().stream()
-                                                .anyMatch(one -> PolicyRule.coversUrl(one, url)));
+                        .allMatch(url ->
+                                held.nonResourceUrls().stream()
+                                        .anyMatch(one -> PolicyRule.coversUrl(one, url)));
     }
 
     private static boolean all(List<String> held, List<String> asked) {
@@ -109,11 +108,9 @@ final class RuleCoverage {
                 compact.add(rule);
             }
         }
-        verbs.forEach(
-                (what, joined) ->
-                        compact.add(
-                                new PolicyRule(
-                                        joined, what.get(0), what.get(1), what.get(2), List.of())));
+        verbs.forEach((what, joined) ->
+                compact.add(
+                        new PolicyRule(joined, what.get(0), what.get(1), what.get(2), List.of())));
         return compact;
     }
 

@@ -42,10 +42,9 @@ record CacheReader(Map<GroupResource, WatchCache> caches, ParsedObjects parsed)
             GroupResource resource, String namespace, String label, Set<String> values) {
         return trees(
                 cache(resource).snapshot().namespace(namespace).stream()
-                        .filter(
-                                object ->
-                                        object.labels().containsKey(label)
-                                                && values.contains(object.labels().get(label))));
+                        .filter(object ->
+                                object.labels().containsKey(label)
+                                        && values.contains(object.labels().get(label))));
     }
 
     private static Stream<ObjectNode> trees(Stream<CachedObject> objects) {

@@ -88,10 +88,8 @@ final class CachedNodeGraph implements NodeGraph, WatchCache.GroupListener {
                             .isPresent();
             case "persistentvolumes" ->
                     edges(volumeEdges, object).stream()
-                            .anyMatch(
-                                    claim ->
-                                            claim.resource().equals(CLAIMS)
-                                                    && usedByPod(node, claim));
+                            .anyMatch(claim ->
+                                    claim.resource().equals(CLAIMS) && usedByPod(node, claim));
             case String _ ->
                     usedByPod(node, object)
                             || (resource.equals(SECRETS) && usedByVolume(node, object));

@@ -106,11 +106,8 @@ final class ComponentStatuses {
                     selection.labels().matches(Map.of())
                             && selection
                                     .fields()
-                                    .matches(
-                                            field ->
-                                                    field.equals("metadata.name")
-                                                            ? component.name()
-                                                            : "");
+                                    .matches(field ->
+                                            field.equals("metadata.name") ? component.name() : "");
             if (selected) {
                 objects.add(status(component));
             }

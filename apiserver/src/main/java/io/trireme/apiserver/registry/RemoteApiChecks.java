@@ -190,10 +190,9 @@ final class RemoteApiChecks implements Chore {
         return Fields.objects(slice, "ports").stream()
                         .anyMatch(port -> Fields.text(port, "name").equals(portName))
                 && Fields.objects(slice, "endpoints").stream()
-                        .anyMatch(
-                                endpoint ->
-                                        !Fields.has(endpoint, "conditions", "ready")
-                                                || Fields.flag(endpoint, "conditions", "ready"));
+                        .anyMatch(endpoint ->
+                                !Fields.has(endpoint, "conditions", "ready")
+                                        || Fields.flag(endpoint, "conditions", "ready"));
     }
 
     private Finding asked(RemoteApi api, String cause) throws InterruptedException {
@@ -293,11 +292,10 @@ final class RemoteApiChecks implements Chore {
     private void set(ObjectNode object, Finding finding) {
         var condition =
                 condition(object)
-                        .orElseGet(
-                                () ->
-                                        Fields.child(object, "status")
-                                                .withArrayProperty("conditions")
-                                                .addObject());
+                        .orElseGet(() ->
+                                Fields.child(object, "status")
+                                        .withArrayProperty("conditions")
+                                        .addObject());
         boolean moved = !Fields.text(condition, "status").equals(finding.status());
         String time = moved ? clock.seconds() : Fields.text(condition, "lastTransitionTime");
         condition.removeAll();

@@ -136,12 +136,9 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
         var tokenUses = new TokenUses(clock);
         tokens =
                 config.tokens()
-                        .map(
-                                issuer ->
-                                        new ServiceAccountTokens(
-                                                issuer,
-                                                new TokenObjects(reader, live, tokenUses),
-                                                time));
+                        .map(issuer ->
+                                new ServiceAccountTokens(
+                                        issuer, new TokenObjects(reader, live, tokenUses), time));
         rbac = RbacIndex.open(reader);
         var listing = new Listing(store, feed, nanoTime);
         var graph = CachedNodeGraph.over(caches, listing);

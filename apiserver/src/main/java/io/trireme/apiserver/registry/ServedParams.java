@@ -17,9 +17,8 @@ record ServedParams(ServedResources served) implements ParamKinds {
     public Optional<ParamKind> find(GroupVersionKind kind) {
         return served.definitions().stream()
                 .filter(definition -> definition.kind().equals(kind))
-                .flatMap(
-                        definition ->
-                                served.find(kind.groupVersion(), definition.plural()).stream())
+                .flatMap(definition ->
+                        served.find(kind.groupVersion(), definition.plural()).stream())
                 .findFirst()
                 .map(Objects::new);
     }

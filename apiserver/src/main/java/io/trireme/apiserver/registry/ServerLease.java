@@ -63,12 +63,11 @@ final class ServerLease {
         return switch (store.range(RangeRequest.of(range))) {
             case RangeOutcome.Found found ->
                     found.entries().stream()
-                            .map(
-                                    entry ->
-                                            new Live(
-                                                    entry.key().toUtf8().substring(PREFIX.length()),
-                                                    Integer.parseInt(entry.value().toUtf8()),
-                                                    entry.modified()))
+                            .map(entry ->
+                                    new Live(
+                                            entry.key().toUtf8().substring(PREFIX.length()),
+                                            Integer.parseInt(entry.value().toUtf8()),
+                                            entry.modified()))
                             .sorted(Comparator.comparing(Live::address))
                             .toList();
             case RangeOutcome.Compacted _, RangeOutcome.Future _ ->
@@ -127,10 +126,8 @@ final class ServerLease {
     private void claim() {
         var puts = new ArrayList<Operation>();
         puts.add(new Operation.Put(key, value, PutOptions.leased(lease)));
-        name.ifPresent(
-                server ->
-                        puts.add(
-                                new Operation.Put(nameKey(server), key, PutOptions.leased(lease))));
+        name.ifPresent(server ->
+                puts.add(new Operation.Put(nameKey(server), key, PutOptions.leased(lease))));
         var outcome = store.commitOverQuota(new Transaction(List.of(), puts, List.of()));
         if (outcome.refusal().isPresent()) {
             lease = LeaseId.NONE;

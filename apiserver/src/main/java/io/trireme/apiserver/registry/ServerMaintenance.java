@@ -129,15 +129,14 @@ final class ServerMaintenance implements AutoCloseable {
         var leases = resource("coordination.k8s.io", "v1", "leases");
         config.endpoint()
                 .identity()
-                .map(
-                        identity ->
-                                new IdentityLease(
-                                        parts.store(),
-                                        objects,
-                                        leases,
-                                        parts.writes().deletion(),
-                                        identity,
-                                        parts.clock()))
+                .map(identity ->
+                        new IdentityLease(
+                                parts.store(),
+                                objects,
+                                leases,
+                                parts.writes().deletion(),
+                                identity,
+                                parts.clock()))
                 .ifPresent(chores::add);
         return new Housekeeping(
                 "registry-housekeeping",

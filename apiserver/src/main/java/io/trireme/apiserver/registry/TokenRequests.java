@@ -94,10 +94,9 @@ final class TokenRequests {
             Resource accounts, ApiRequest request, RequestInfo info, User user, ReplyForm form)
             throws InterruptedException {
         var signer =
-                issuer.orElseThrow(
-                        () ->
-                                Failures.notImplemented(
-                                        "this server has no key to sign service account tokens"));
+                issuer.orElseThrow(() ->
+                        Failures.notImplemented(
+                                "this server has no key to sign service account tokens"));
         var options = WriteOptions.of(request.query(), "CreateOptions");
         var context = Verbs.context(accounts, request, info, user, options);
         var sent =

@@ -78,22 +78,20 @@ final class CustomOpenApi {
         var nextResources = new IdentityHashMap<ResourceDefinition, Lazy<Optional<V2Fragment>>>();
         var parts = new ArrayList<Lazy<Optional<V2Fragment>>>();
         byVersion(definitions)
-                .forEach(
-                        (name, members) -> {
-                            var version =
-                                    Optional.ofNullable(versions.get(name))
-                                            .filter(old -> same(old.definitions(), members))
-                                            .orElseGet(() -> version(members));
-                            nextVersions.put(name, version);
-                            parts.add(version.discovery());
-                            for (var member : members) {
-                                nextResources.put(
-                                        member,
-                                        resources.getOrDefault(
-                                                member, new Lazy<>(() -> fragment(member))));
-                                parts.add(nextResources.get(member));
-                            }
-                        });
+                .forEach((name, members) -> {
+                    var version =
+                            Optional.ofNullable(versions.get(name))
+                                    .filter(old -> same(old.definitions(), members))
+                                    .orElseGet(() -> version(members));
+                    nextVersions.put(name, version);
+                    parts.add(version.discovery());
+                    for (var member : members) {
+                        nextResources.put(
+                                member,
+                                resources.getOrDefault(member, new Lazy<>(() -> fragment(member))));
+                        parts.add(nextResources.get(member));
+                    }
+                });
         known = definitions;
         versions = nextVersions;
         resources = nextResources;

@@ -109,12 +109,11 @@ public final class Router implements ApiHandler {
     private static List<Readiness> healthz(Parts parts) {
         var sources = new ArrayList<>(parts.live());
         for (var ready : parts.ready()) {
-            sources.add(
-                    () -> {
-                        var hooks = new TreeMap<>(ready.checks());
-                        hooks.keySet().removeIf(check -> !check.startsWith("poststarthook/"));
-                        return hooks;
-                    });
+            sources.add(() -> {
+                var hooks = new TreeMap<>(ready.checks());
+                hooks.keySet().removeIf(check -> !check.startsWith("poststarthook/"));
+                return hooks;
+            });
         }
         return sources;
     }

@@ -138,14 +138,13 @@ public final class ApiServer implements AutoCloseable {
                         auditor);
         this.bootstraps =
                 plans(config, known.get(), parts).stream()
-                        .map(
-                                plan ->
-                                        new PolicyBootstrap(
-                                                plan,
-                                                chain::handle,
-                                                parts.objects(),
-                                                () -> rolesLoaded(parts),
-                                                parts.first()))
+                        .map(plan ->
+                                new PolicyBootstrap(
+                                        plan,
+                                        chain::handle,
+                                        parts.objects(),
+                                        () -> rolesLoaded(parts),
+                                        parts.first()))
                         .toList();
         this.flowControl = new FlowControlMaintenance(parts.objects());
         this.failures = failures;
@@ -264,9 +263,8 @@ public final class ApiServer implements AutoCloseable {
             bootstrap
                     .readiness()
                     .checks()
-                    .forEach(
-                            (name, failure) ->
-                                    checks.merge(name, failure, (a, b) -> a.isEmpty() ? b : a));
+                    .forEach((name, failure) ->
+                            checks.merge(name, failure, (a, b) -> a.isEmpty() ? b : a));
         }
         return checks;
     }

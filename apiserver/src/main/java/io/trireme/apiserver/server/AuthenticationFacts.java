@@ -35,15 +35,14 @@ final class AuthenticationFacts {
         object.putObject("metadata").put("name", NAME).put("namespace", NAMESPACE);
         var data = object.putObject("data");
         clientCa.ifPresent(pem -> data.put("client-ca-file", pem));
-        frontProxyCa.ifPresent(
-                pem -> {
-                    put(data, "requestheader-allowed-names", frontProxyName);
-                    data.put("requestheader-client-ca-file", pem);
-                    put(data, "requestheader-extra-headers-prefix", IdentityHeaders.EXTRA);
-                    put(data, "requestheader-group-headers", IdentityHeaders.GROUP);
-                    put(data, "requestheader-uid-headers", IdentityHeaders.UID);
-                    put(data, "requestheader-username-headers", IdentityHeaders.USER);
-                });
+        frontProxyCa.ifPresent(pem -> {
+            put(data, "requestheader-allowed-names", frontProxyName);
+            data.put("requestheader-client-ca-file", pem);
+            put(data, "requestheader-extra-headers-prefix", IdentityHeaders.EXTRA);
+            put(data, "requestheader-group-headers", IdentityHeaders.GROUP);
+            put(data, "requestheader-uid-headers", IdentityHeaders.UID);
+            put(data, "requestheader-username-headers", IdentityHeaders.USER);
+        });
         return new BootstrapPlan(
                 "authentication-facts",
                 "poststarthook/start-cluster-authentication-info-controller",

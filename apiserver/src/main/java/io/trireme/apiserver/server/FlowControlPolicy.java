@@ -26,13 +26,12 @@ final class FlowControlPolicy {
 
     private static List<Wanted> wanted() {
         return FlowControlBootstrap.objects().stream()
-                .map(
-                        object ->
-                                new Wanted(
-                                        new GroupResource(GROUP, plural(object)),
-                                        "",
-                                        object.path("metadata").path("name").asString(),
-                                        object))
+                .map(object ->
+                        new Wanted(
+                                new GroupResource(GROUP, plural(object)),
+                                "",
+                                object.path("metadata").path("name").asString(),
+                                object))
                 .toList();
     }
 

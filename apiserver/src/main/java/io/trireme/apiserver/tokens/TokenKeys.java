@@ -35,15 +35,13 @@ public final class TokenKeys {
         byte[] signature = sign(text);
         TokenKey own =
                 all.stream()
-                        .filter(
-                                key ->
-                                        key.algorithm() == TokenAlgorithm.of(signing)
-                                                && key.verifies(text, signature))
+                        .filter(key ->
+                                key.algorithm() == TokenAlgorithm.of(signing)
+                                        && key.verifies(text, signature))
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new IllegalArgumentException(
-                                                "a private key that does not match any public key"));
+                        .orElseThrow(() ->
+                                new IllegalArgumentException(
+                                        "a private key that does not match any public key"));
         this.keys = Stream.concat(Stream.of(own), all.stream()).distinct().toList();
     }
 

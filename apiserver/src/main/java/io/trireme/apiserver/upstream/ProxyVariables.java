@@ -109,10 +109,8 @@ public final class ProxyVariables {
                 || Stream.of(value("NO_PROXY").toLowerCase(Locale.ROOT).split(",", -1))
                         .map(String::strip)
                         .filter(entry -> !entry.isEmpty())
-                        .anyMatch(
-                                entry ->
-                                        entry.equals("*")
-                                                || covers(entry, host, destination.port()));
+                        .anyMatch(entry ->
+                                entry.equals("*") || covers(entry, host, destination.port()));
     }
 
     private static boolean covers(String entry, String host, int port) {

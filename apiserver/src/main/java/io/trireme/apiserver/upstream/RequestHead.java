@@ -80,15 +80,13 @@ final class RequestHead {
         left.addAll(OF_THE_CONNECTION);
         left.addAll(FOR_THIS_SERVER);
         request.headers()
-                .forEach(
-                        (name, value) -> {
-                            String lower = name.toLowerCase(Locale.ROOT);
-                            if (!left.contains(lower)
-                                    && PREFIXES_FOR_THIS_SERVER.stream()
-                                            .noneMatch(lower::startsWith)) {
-                                headers.add(name, value);
-                            }
-                        });
+                .forEach((name, value) -> {
+                    String lower = name.toLowerCase(Locale.ROOT);
+                    if (!left.contains(lower)
+                            && PREFIXES_FOR_THIS_SERVER.stream().noneMatch(lower::startsWith)) {
+                        headers.add(name, value);
+                    }
+                });
         String client = hostOf(request.remoteAddress());
         if (!client.isEmpty()) {
             var before = headers.getAll(FORWARDED_FOR);
@@ -127,12 +125,11 @@ final class RequestHead {
         var left = namedByConnection(headers);
         left.addAll(OF_THE_CONNECTION);
         var kept = HttpHeaders.builder();
-        headers.forEach(
-                (name, value) -> {
-                    if (!left.contains(name.toLowerCase(Locale.ROOT))) {
-                        kept.add(name, value);
-                    }
-                });
+        headers.forEach((name, value) -> {
+            if (!left.contains(name.toLowerCase(Locale.ROOT))) {
+                kept.add(name, value);
+            }
+        });
         return kept.build();
     }
 

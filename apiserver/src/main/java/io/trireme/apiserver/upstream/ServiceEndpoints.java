@@ -92,14 +92,13 @@ public final class ServiceEndpoints {
                 .filter(port -> Fields.number(port, "port") == number)
                 .findFirst()
                 .map(port -> Fields.text(port, "name"))
-                .orElseThrow(
-                        () ->
-                                unavailable(
-                                        "no service port "
-                                                + number
-                                                + " found for service \""
-                                                + name
-                                                + "\""));
+                .orElseThrow(() ->
+                        unavailable(
+                                "no service port "
+                                        + number
+                                        + " found for service \""
+                                        + name
+                                        + "\""));
     }
 
     private Endpoint behind(ObjectNode service, String namespace, String name, String portName) {
@@ -107,11 +106,9 @@ public final class ServiceEndpoints {
         var families = Fields.strings(service, "spec", "ipFamilies");
         var reachable =
                 slices.stream()
-                        .filter(
-                                slice ->
-                                        families.isEmpty()
-                                                || families.contains(
-                                                        Fields.text(slice, "addressType")))
+                        .filter(slice ->
+                                families.isEmpty()
+                                        || families.contains(Fields.text(slice, "addressType")))
                         .toList();
         return choose(reachable, portName, ServiceEndpoints::isReady)
                 .or(() -> choose(reachable, portName, ServiceEndpoints::isServing))

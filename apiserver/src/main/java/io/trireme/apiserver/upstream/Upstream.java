@@ -91,14 +91,13 @@ public final class Upstream {
         Optional<Upload> upload = Optional.empty();
         try {
             request.stream()
-                    .ifPresent(
-                            client -> {
-                                if (forwarding.endless()) {
-                                    client.onClose(connection::close);
-                                } else {
-                                    client.onClientGone(connection::close);
-                                }
-                            });
+                    .ifPresent(client -> {
+                        if (forwarding.endless()) {
+                            client.onClose(connection::close);
+                        } else {
+                            client.onClientGone(connection::close);
+                        }
+                    });
             connection.send(requestHead(request, forwarding));
             upload = Optional.of(Upload.start(request, connection));
             var head = connection.readHead(deadline);

@@ -94,10 +94,8 @@ final class WebhookKubeconfig {
             throws IOException {
         var ca = context.findCa();
         if (!Fields.flag(cluster, "insecure-skip-tls-verify")) {
-            return ca.map(
-                            pem ->
-                                    UpstreamTls.verifying(
-                                            PeerCertificates.requireBundle(pem), identity))
+            return ca.map(pem ->
+                            UpstreamTls.verifying(PeerCertificates.requireBundle(pem), identity))
                     .orElseGet(() -> UpstreamTls.verifyingByWellKnown(identity));
         }
         if (ca.isPresent()) {

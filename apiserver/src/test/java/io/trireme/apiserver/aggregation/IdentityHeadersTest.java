@@ -46,15 +46,13 @@ class IdentityHeadersTest {
         var request = ApiRequest.get("/");
         try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             var received =
-                    new FutureTask<>(
-                            () -> {
-                                try (var socket = server.accept()) {
-                                    socket.getOutputStream()
-                                            .write("HTTP/1.1 204 OK\r\n\r\n".getBytes(UTF_8));
-                                    return new String(
-                                            socket.getInputStream().readAllBytes(), UTF_8);
-                                }
-                            });
+                    new FutureTask<>(() -> {
+                        try (var socket = server.accept()) {
+                            socket.getOutputStream()
+                                    .write("HTTP/1.1 204 OK\r\n\r\n".getBytes(UTF_8));
+                            return new String(socket.getInputStream().readAllBytes(), UTF_8);
+                        }
+                    });
             Thread.startVirtualThread(received);
             var forwarding =
                     new Forwarding(

@@ -97,14 +97,14 @@ class AuditorTest {
 
         assertEquals(
                 """
-            {"kind":"Event","apiVersion":"audit.k8s.io/v1","level":"Metadata","auditID":"id",\
-            "stage":"Panic","requestURI":"/apis/apps/v1/namespaces/n/deployments/%C3%BC%20d/scale",\
-            "verb":"update","user":{"username":"joe","groups":["dev"]},"sourceIPs":["127.0.0.1"],\
-            "objectRef":{"resource":"deployments","namespace":"n","name":"ü d","apiGroup":"apps",\
-            "apiVersion":"v1","subresource":"scale"},"responseStatus":{"metadata":{},"code":500},\
-            "requestReceivedTimestamp":"2030-01-02T03:04:05.000006Z",\
-            "stageTimestamp":"2030-01-02T03:04:05.000006Z","annotations":{"a/b":"first"}}
-            """,
+                {"kind":"Event","apiVersion":"audit.k8s.io/v1","level":"Metadata","auditID":"id",\
+                "stage":"Panic","requestURI":"/apis/apps/v1/namespaces/n/deployments/%C3%BC%20d/scale",\
+                "verb":"update","user":{"username":"joe","groups":["dev"]},"sourceIPs":["127.0.0.1"],\
+                "objectRef":{"resource":"deployments","namespace":"n","name":"ü d","apiGroup":"apps",\
+                "apiVersion":"v1","subresource":"scale"},"responseStatus":{"metadata":{},"code":500},\
+                "requestReceivedTimestamp":"2030-01-02T03:04:05.000006Z",\
+                "stageTimestamp":"2030-01-02T03:04:05.000006Z","annotations":{"a/b":"first"}}
+                """,
                 Files.readString(file));
     }
 
@@ -135,11 +135,10 @@ class AuditorTest {
         var release = new CountDownLatch(1);
         try (var mock = new MockEndpoint();
                 var auditor = open(log(file), webhook(mock, 400))) {
-            mock.respondWith(
-                    _ -> {
-                        release.await();
-                        return new Response(403, "no");
-                    });
+            mock.respondWith(_ -> {
+                release.await();
+                return new Response(403, "no");
+            });
             String large = "x".repeat(200 << 10);
             for (int round = 1; round <= 2; round++) {
                 for (int i = 0; i < 55; i++) {

@@ -189,11 +189,10 @@ class JwtAuthenticationTest {
         pass(IssuerKeys.REFRESH_INTERVAL);
         authentication.poll();
 
-        await().until(
-                        () -> {
-                            pass(Duration.ofMinutes(1));
-                            return authentication.byIssuer(second) instanceof TokenVerdict.Refused;
-                        });
+        await().until(() -> {
+            pass(Duration.ofMinutes(1));
+            return authentication.byIssuer(second) instanceof TokenVerdict.Refused;
+        });
     }
 
     @Test

@@ -57,8 +57,9 @@ class TokenWebhookTest {
         assertEquals(2, mock.calls.size());
         assertEquals(
                 """
-            {"kind":"TokenReview","apiVersion":"authentication.k8s.io/v1","metadata":{},\
-            "spec":{"token":"good","audiences":["api"]},"status":{"user":{}}}""",
+                {"kind":"TokenReview","apiVersion":"authentication.k8s.io/v1","metadata":{},\
+                "spec":{"token":"good","audiences":["api"]},"status":{"user":{}}}\
+                """,
                 mock.calls.getFirst().body());
 
         mock.respondWith(_ -> status("\"error\":\"revoked\""));
@@ -68,12 +69,8 @@ class TokenWebhookTest {
 
     @Test
     void tokenWithoutAudiencesIsForTheApiServerOnly() throws Exception {
-        mock.respondWith(
-                call ->
-                        status(
-                                call.body().contains("aware")
-                                        ? JOE + ",\"audiences\":[\"vault\"]"
-                                        : JOE));
+        mock.respondWith(call ->
+                status(call.body().contains("aware") ? JOE + ",\"audiences\":[\"vault\"]" : JOE));
 
         assertEquals(new TokenVerdict.Unknown(), review("plain", "vault"));
         assertEquals(

@@ -72,15 +72,14 @@ final class LoadSheddingTest {
 
     @Test
     void requestIsShedIfItsClientLeavesWhileItWaitsForASeat() {
-        assertShed(
-                () ->
-                        whileRunning(
-                                1,
-                                () -> {
-                                    client.gone.complete(null);
-                                    LoadShedding.requireClient();
-                                    return OK;
-                                }));
+        assertShed(() ->
+                whileRunning(
+                        1,
+                        () -> {
+                            client.gone.complete(null);
+                            LoadShedding.requireClient();
+                            return OK;
+                        }));
     }
 
     @ParameterizedTest

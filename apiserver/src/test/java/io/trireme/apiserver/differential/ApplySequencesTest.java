@@ -81,13 +81,12 @@ class ApplySequencesTest {
         return object.at("/metadata/managedFields")
                 .valueStream()
                 .filter(entry -> entry.at("/fieldsV1/f:metadata/f:" + map).has("f:" + key))
-                .map(
-                        entry ->
-                                String.join(
-                                        "/",
-                                        entry.path("manager").asString(),
-                                        entry.path("operation").asString(),
-                                        entry.path("subresource").asString("")))
+                .map(entry ->
+                        String.join(
+                                "/",
+                                entry.path("manager").asString(),
+                                entry.path("operation").asString(),
+                                entry.path("subresource").asString("")))
                 .toList();
     }
 }

@@ -27,10 +27,8 @@ record Field(List<Field> parents, String owner, String name, Schema schema) {
     static List<Field> all(Schema kind) {
         var fields = new ArrayList<Field>();
         collect(List.of(), kind, fields);
-        fields.removeIf(
-                field ->
-                        field.parents.isEmpty()
-                                && Set.of("apiVersion", "kind").contains(field.name));
+        fields.removeIf(field ->
+                field.parents.isEmpty() && Set.of("apiVersion", "kind").contains(field.name));
         return fields;
     }
 
@@ -41,21 +39,18 @@ record Field(List<Field> parents, String owner, String name, Schema schema) {
             return;
         }
         object.properties()
-                .forEach(
-                        (name, schema) -> {
-                            boolean skipped =
-                                    (owner.equals("ObjectMeta") && SKIPPED_METADATA.contains(name))
-                                            || (entered == 1
-                                                    && !owner.isEmpty()
-                                                    && !parents.getLast()
-                                                            .name
-                                                            .equals("properties"));
-                            if (!skipped) {
-                                var field = new Field(parents, owner, name, schema);
-                                fields.add(field);
-                                collect(field.path(), element(schema), fields);
-                            }
-                        });
+                .forEach((name, schema) -> {
+                    boolean skipped =
+                            (owner.equals("ObjectMeta") && SKIPPED_METADATA.contains(name))
+                                    || (entered == 1
+                                            && !owner.isEmpty()
+                                            && !parents.getLast().name.equals("properties"));
+                    if (!skipped) {
+                        var field = new Field(parents, owner, name, schema);
+                        fields.add(field);
+                        collect(field.path(), element(schema), fields);
+                    }
+                });
     }
 
     /** The schema inside any lists and maps. */

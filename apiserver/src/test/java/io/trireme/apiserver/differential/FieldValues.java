@@ -126,29 +126,26 @@ final class FieldValues {
             return struct;
         }
         schema.properties()
-                .forEach(
-                        (name, field) -> {
-                            boolean required =
-                                    schema.required().contains(name)
-                                            || name.equals("name")
-                                            || (name.equals("image")
-                                                    && field.type() == Schema.Type.STRING);
-                            boolean wanted =
-                                    required
-                                            ? !edge || random.nextInt(5) > 0
-                                            : depth < DEPTH_MAX
-                                                    && random.nextInt(size + depth)
-                                                            < (size > 12 ? 1 : 2);
-                            if (wanted) {
-                                struct.set(
-                                        name,
-                                        next(
-                                                owner + "." + name,
-                                                field,
-                                                edge && random.nextInt(3) == 0,
-                                                depth + 1));
-                            }
-                        });
+                .forEach((name, field) -> {
+                    boolean required =
+                            schema.required().contains(name)
+                                    || name.equals("name")
+                                    || (name.equals("image") && field.type() == Schema.Type.STRING);
+                    boolean wanted =
+                            required
+                                    ? !edge || random.nextInt(5) > 0
+                                    : depth < DEPTH_MAX
+                                            && random.nextInt(size + depth) < (size > 12 ? 1 : 2);
+                    if (wanted) {
+                        struct.set(
+                                name,
+                                next(
+                                        owner + "." + name,
+                                        field,
+                                        edge && random.nextInt(3) == 0,
+                                        depth + 1));
+                    }
+                });
         return struct;
     }
 

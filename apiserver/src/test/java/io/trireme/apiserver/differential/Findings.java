@@ -65,10 +65,9 @@ final class Findings {
         return reference.status() == 500
                 || commonCause
                 || SKIPPED.stream()
-                        .anyMatch(
-                                entry ->
-                                        finds(entry, "request", request.toString())
-                                                && finds(entry, "response", reference.body()));
+                        .anyMatch(entry ->
+                                finds(entry, "request", request.toString())
+                                        && finds(entry, "response", reference.body()));
     }
 
     static boolean finds(JsonNode entry, String pattern, String text) {
@@ -117,12 +116,11 @@ final class Findings {
                 addFields(path + "[" + i + "]", value.get(i), lines);
             }
         } else {
-            value.forEachEntry(
-                    (name, inner) -> {
-                        if (!name.equals("resourceVersion") && !name.equals("managedFields")) {
-                            addFields(path + "." + name, inner, lines);
-                        }
-                    });
+            value.forEachEntry((name, inner) -> {
+                if (!name.equals("resourceVersion") && !name.equals("managedFields")) {
+                    addFields(path + "." + name, inner, lines);
+                }
+            });
         }
     }
 }

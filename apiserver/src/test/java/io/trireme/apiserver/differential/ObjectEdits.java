@@ -146,18 +146,16 @@ final class ObjectEdits {
     private static ObjectNode mergePatch(ObjectNode from, ObjectNode to) {
         var patch = from.objectNode();
         from.propertyNames().stream().filter(name -> !to.has(name)).forEach(patch::putNull);
-        to.forEachEntry(
-                (name, value) -> {
-                    if (value.equals(from.get(name))) {
-                        return;
-                    }
-                    patch.set(
-                            name,
-                            from.get(name) instanceof ObjectNode before
-                                            && value instanceof ObjectNode after
-                                    ? mergePatch(before, after)
-                                    : value);
-                });
+        to.forEachEntry((name, value) -> {
+            if (value.equals(from.get(name))) {
+                return;
+            }
+            patch.set(
+                    name,
+                    from.get(name) instanceof ObjectNode before && value instanceof ObjectNode after
+                            ? mergePatch(before, after)
+                            : value);
+        });
         return patch;
     }
 }

@@ -98,8 +98,7 @@ record StepResult(Step step, Response response, ObjectNode before, ObjectNode af
         if (fields.isEmpty()) {
             lines.add(path);
         }
-        fields.forEachEntry(
-                (name, below) ->
-                        addPaths(name.equals(".") ? path : path + "." + name, below, lines));
+        fields.forEachEntry((name, below) ->
+                addPaths(name.equals(".") ? path : path + "." + name, below, lines));
     }
 }

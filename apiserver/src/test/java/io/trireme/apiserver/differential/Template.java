@@ -41,16 +41,15 @@ record Template(Random random, int presentPercent, int nullPercent) {
 
     private JsonNode expandFields(JsonNode template) {
         var object = NODES.objectNode();
-        template.forEachEntry(
-                (name, value) -> {
-                    if (!name.startsWith("~")) {
-                        object.set(name, expand(value));
-                    } else if (chance(presentPercent)) {
-                        object.set(name.substring(1), expand(value));
-                    } else if (chance(nullPercent)) {
-                        object.putNull(name.substring(1));
-                    }
-                });
+        template.forEachEntry((name, value) -> {
+            if (!name.startsWith("~")) {
+                object.set(name, expand(value));
+            } else if (chance(presentPercent)) {
+                object.set(name.substring(1), expand(value));
+            } else if (chance(nullPercent)) {
+                object.putNull(name.substring(1));
+            }
+        });
         return object;
     }
 

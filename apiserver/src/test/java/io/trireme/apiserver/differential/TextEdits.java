@@ -22,13 +22,12 @@ final class TextEdits {
             addList(properties, format).put("format", format);
         }
         TEXTS.get("rules")
-                .forEachEntry(
-                        (name, rule) ->
-                                addList(properties, name)
-                                        .putArray("x-kubernetes-validations")
-                                        .addObject()
-                                        .put("rule", "!" + rule.get("if").asString())
-                                        .put("messageExpression", rule.get("show").asString()));
+                .forEachEntry((name, rule) ->
+                        addList(properties, name)
+                                .putArray("x-kubernetes-validations")
+                                .addObject()
+                                .put("rule", "!" + rule.get("if").asString())
+                                .put("messageExpression", rule.get("show").asString()));
         String definition =
                 """
                 {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",

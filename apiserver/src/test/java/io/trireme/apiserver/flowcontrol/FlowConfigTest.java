@@ -58,13 +58,13 @@ final class FlowConfigTest {
                 JsonMapper.shared()
                         .readTree(
                                 """
-                {"metadata": {"name": "%s"}, "spec": {"matchingPrecedence": %d,
-                  "priorityLevelConfiguration": {"name": "%s"},
-                  "rules": [{"subjects": [{"kind": "User", "user": {"name": "alice"}}],
-                    "resourceRules": [{"verbs": ["list"], "apiGroups": [""],
-                                       "resources": ["pods"], "namespaces": ["*"]}],
-                    "nonResourceRules": [{"verbs": ["*"], "nonResourceURLs": ["/openapi/*"]}]}]}}
-                """
+                                {"metadata": {"name": "%s"}, "spec": {"matchingPrecedence": %d,
+                                  "priorityLevelConfiguration": {"name": "%s"},
+                                  "rules": [{"subjects": [{"kind": "User", "user": {"name": "alice"}}],
+                                    "resourceRules": [{"verbs": ["list"], "apiGroups": [""],
+                                                       "resources": ["pods"], "namespaces": ["*"]}],
+                                    "nonResourceRules": [{"verbs": ["*"], "nonResourceURLs": ["/openapi/*"]}]}]}}
+                                """
                                         .formatted(name, precedence, level));
     }
 

@@ -65,11 +65,10 @@ final class ForwardingFailuresIT {
 
     @Test
     void whatIsNotThereOrAnswersNoHttpIsSaid() throws Exception {
-        passing.speaks(
-                peer -> {
-                    peer.readHead();
-                    peer.write("SSH-2.0-OpenSSH\r\n\r\n");
-                });
+        passing.speaks(peer -> {
+            peer.readHead();
+            peer.write("SSH-2.0-OpenSSH\r\n\r\n");
+        });
         var there = Destination.http("127.0.0.1", passing.otherPort());
         String bad = failure(Forwarding.to(there, "/"));
         assertTrue(bad.startsWith("BAD_REPLY malformed HTTP response: "), bad);
@@ -83,18 +82,17 @@ final class ForwardingFailuresIT {
 
     @Test
     void replyThatDoesNotBeginInTimeOrHasAHugeHeadIsAFailure() throws Exception {
-        passing.speaks(
-                peer -> {
-                    if (peer.readHead().getFirst().contains("slow")) {
-                        assertEquals(-1, peer.in().read());
-                        return;
-                    }
-                    try {
-                        peer.writeHead("HTTP/1.1 200 OK", "X: " + "x".repeat(100_000));
-                    } catch (IOException _) {
-                        // Nobody took it.
-                    }
-                });
+        passing.speaks(peer -> {
+            if (peer.readHead().getFirst().contains("slow")) {
+                assertEquals(-1, peer.in().read());
+                return;
+            }
+            try {
+                peer.writeHead("HTTP/1.1 200 OK", "X: " + "x".repeat(100_000));
+            } catch (IOException _) {
+                // Nobody took it.
+            }
+        });
         var there = Destination.http("127.0.0.1", passing.otherPort());
         assertEquals(
                 "NO_REPLY net/http: timeout awaiting response headers",
@@ -107,13 +105,12 @@ final class ForwardingFailuresIT {
     @Test
     void certificatesAreShownAndChecked() throws Exception {
         var shown = new CompletableFuture<String>();
-        passing.speaksTls(
-                peer -> {
-                    peer.readHead();
-                    shown.complete(nameOf((SSLSocket) peer.socket()));
-                    peer.writeHead("HTTP/1.1 200 OK", "Content-Length: 2");
-                    peer.write("ok");
-                });
+        passing.speaksTls(peer -> {
+            peer.readHead();
+            shown.complete(nameOf((SSLSocket) peer.socket()));
+            peer.writeHead("HTTP/1.1 200 OK", "Content-Length: 2");
+            peer.write("ok");
+        });
         var old = passing.wire.pki.client("CN=before-renewal");
         var renewed = passing.wire.pki.client("CN=kubelet-client");
         var identity = new ClientIdentity(List.of(old.certificate()), old.key());
@@ -132,11 +129,10 @@ final class ForwardingFailuresIT {
 
     @Test
     void certificateOfAnotherAuthorityOrNameIsRefused() throws Exception {
-        passing.speaksTls(
-                peer -> {
-                    peer.readHead();
-                    peer.writeHead("HTTP/1.1 200 OK", "Content-Length: 0");
-                });
+        passing.speaksTls(peer -> {
+            peer.readHead();
+            peer.writeHead("HTTP/1.1 200 OK", "Content-Length: 0");
+        });
         passing.otherMayFail();
         var own = UpstreamTls.verifying(List.of(passing.wire.pki.certificate()), Optional.empty());
         var stranger =
@@ -156,14 +152,11 @@ final class ForwardingFailuresIT {
             assertTrue(
                     failure.startsWith("TLS tls: failed to verify certificate: x509: "), failure);
         }
-        passing.forward(
-                to ->
-                        Forwarding.to(
-                                Destination.https(
-                                        "127.0.0.1",
-                                        passing.otherPort(),
-                                        own.withServerName("localhost")),
-                                "/"));
+        passing.forward(to ->
+                Forwarding.to(
+                        Destination.https(
+                                "127.0.0.1", passing.otherPort(), own.withServerName("localhost")),
+                        "/"));
         try (var client = passing.wire.client(Version.HTTP_2)) {
             assertEquals(
                     200,

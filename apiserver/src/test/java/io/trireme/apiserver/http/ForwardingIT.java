@@ -54,18 +54,17 @@ final class ForwardingIT {
     @EnumSource
     void requestAndReplyPassWithoutWhatIsNotForThem(Version version) throws Exception {
         var seen = new CompletableFuture<List<String>>();
-        passing.speaks(
-                peer -> {
-                    seen.complete(peer.readHead());
-                    assertEquals("body", new String(peer.in().readNBytes(4), UTF_8));
-                    peer.writeHead(
-                            "HTTP/1.1 418 I'm a teapot",
-                            "Content-Type: text/tea",
-                            "Keep-Alive: timeout=5",
-                            "Content-Length: 5",
-                            "X-Of: other");
-                    peer.write("hello");
-                });
+        passing.speaks(peer -> {
+            seen.complete(peer.readHead());
+            assertEquals("body", new String(peer.in().readNBytes(4), UTF_8));
+            peer.writeHead(
+                    "HTTP/1.1 418 I'm a teapot",
+                    "Content-Type: text/tea",
+                    "Keep-Alive: timeout=5",
+                    "Content-Length: 5",
+                    "X-Of: other");
+            peer.write("hello");
+        });
         passing.forward(to -> to.withHeader("X-Remote-User", "alice"));
         try (var client = passing.wire.client(version)) {
             var reply =
@@ -103,13 +102,12 @@ final class ForwardingIT {
     @EnumSource
     void largeBodiesPassBothWays(Version version) throws Exception {
         byte[] large = text(LARGE);
-        passing.speaks(
-                peer -> {
-                    peer.readHead();
-                    assertArrayEquals(large, peer.in().readNBytes(LARGE));
-                    peer.writeHead("HTTP/1.1 200 OK");
-                    peer.out().write(large);
-                });
+        passing.speaks(peer -> {
+            peer.readHead();
+            assertArrayEquals(large, peer.in().readNBytes(LARGE));
+            peer.writeHead("HTTP/1.1 200 OK");
+            peer.out().write(large);
+        });
         passing.forward();
         try (var client = passing.wire.client(version)) {
             var reply =
@@ -127,16 +125,13 @@ final class ForwardingIT {
     @Test
     void bodyOfUnknownLengthPassesInChunks() throws Exception {
         var got = new CompletableFuture<String>();
-        passing.speaks(
-                peer -> {
-                    var head = peer.readHead();
-                    assertEquals(Optional.of("chunked"), Peer.header(head, "Transfer-Encoding"));
-                    got.complete(
-                            new String(
-                                    peer.in().readNBytes("4\r\nbody\r\n0\r\n\r\n".length()),
-                                    UTF_8));
-                    peer.writeHead("HTTP/1.1 204 No Content");
-                });
+        passing.speaks(peer -> {
+            var head = peer.readHead();
+            assertEquals(Optional.of("chunked"), Peer.header(head, "Transfer-Encoding"));
+            got.complete(
+                    new String(peer.in().readNBytes("4\r\nbody\r\n0\r\n\r\n".length()), UTF_8));
+            peer.writeHead("HTTP/1.1 204 No Content");
+        });
         passing.forward();
         var socket = passing.wire.socket();
         write(socket, Wire.head("PUT / HTTP/1.1", "Transfer-Encoding: chunked"));
@@ -150,14 +145,13 @@ final class ForwardingIT {
     @Test
     void piecesOfAReplyComeWhenTheyAreSent() throws Exception {
         var read = new CountDownLatch(1);
-        passing.speaks(
-                peer -> {
-                    peer.readHead();
-                    peer.writeHead("HTTP/1.1 200 OK", "Transfer-Encoding: chunked");
-                    peer.write("4\r\none\n\r\n");
-                    assertTrue(read.await(LIMIT.toSeconds(), TimeUnit.SECONDS));
-                    peer.write("4\r\ntwo\n\r\n0\r\n\r\n");
-                });
+        passing.speaks(peer -> {
+            peer.readHead();
+            peer.writeHead("HTTP/1.1 200 OK", "Transfer-Encoding: chunked");
+            peer.write("4\r\none\n\r\n");
+            assertTrue(read.await(LIMIT.toSeconds(), TimeUnit.SECONDS));
+            peer.write("4\r\ntwo\n\r\n0\r\n\r\n");
+        });
         passing.forward();
         try (var client = passing.wire.client(Version.HTTP_2)) {
             var lines =
@@ -175,20 +169,19 @@ final class ForwardingIT {
         var sent = new AtomicLong();
         long all = 256L * 1024 * 1024;
         var stopped = new CountDownLatch(1);
-        passing.speaks(
-                peer -> {
-                    peer.readHead();
-                    peer.writeHead("HTTP/1.1 200 OK", "Content-Length: " + all);
-                    byte[] piece = text(64 * 1024);
-                    try {
-                        while (sent.get() < all) {
-                            peer.out().write(piece);
-                            sent.addAndGet(piece.length);
-                        }
-                    } catch (IOException _) {
-                        stopped.countDown();
-                    }
-                });
+        passing.speaks(peer -> {
+            peer.readHead();
+            peer.writeHead("HTTP/1.1 200 OK", "Content-Length: " + all);
+            byte[] piece = text(64 * 1024);
+            try {
+                while (sent.get() < all) {
+                    peer.out().write(piece);
+                    sent.addAndGet(piece.length);
+                }
+            } catch (IOException _) {
+                stopped.countDown();
+            }
+        });
         passing.forward();
         var socket = passing.wire.socket();
         write(socket, Wire.head("GET / HTTP/1.1"));
@@ -205,29 +198,27 @@ final class ForwardingIT {
         var sent = new AtomicLong();
         long all = 256L * 1024 * 1024;
         var mayEnd = new CountDownLatch(1);
-        passing.speaks(
-                peer -> {
-                    peer.readHead();
-                    assertTrue(mayEnd.await(LIMIT.toSeconds(), TimeUnit.SECONDS));
-                    peer.writeHead("HTTP/1.1 413 Too Large", "Content-Length: 0");
-                });
+        passing.speaks(peer -> {
+            peer.readHead();
+            assertTrue(mayEnd.await(LIMIT.toSeconds(), TimeUnit.SECONDS));
+            peer.writeHead("HTTP/1.1 413 Too Large", "Content-Length: 0");
+        });
         passing.forward();
         var socket = passing.wire.socket();
         write(socket, Wire.head("POST / HTTP/1.1", "Content-Length: " + all));
         var upload =
                 Thread.ofVirtual()
-                        .start(
-                                () -> {
-                                    byte[] piece = text(64 * 1024);
-                                    try {
-                                        while (sent.get() < all) {
-                                            socket.getOutputStream().write(piece);
-                                            sent.addAndGet(piece.length);
-                                        }
-                                    } catch (IOException _) {
-                                        // The server has answered and closed.
-                                    }
-                                });
+                        .start(() -> {
+                            byte[] piece = text(64 * 1024);
+                            try {
+                                while (sent.get() < all) {
+                                    socket.getOutputStream().write(piece);
+                                    sent.addAndGet(piece.length);
+                                }
+                            } catch (IOException _) {
+                                // The server has answered and closed.
+                            }
+                        });
         ForwardingServer.awaitStandstill(sent);
         assertTrue(sent.get() < all / 4, sent + " bytes were taken that nobody reads");
         mayEnd.countDown();
@@ -238,12 +229,11 @@ final class ForwardingIT {
 
     @Test
     void replyThatIsCutOffIsNotWhole() throws Exception {
-        passing.speaks(
-                peer -> {
-                    peer.readHead();
-                    peer.writeHead("HTTP/1.1 200 OK", "Transfer-Encoding: chunked");
-                    peer.write("4\r\nhalf\r\n");
-                });
+        passing.speaks(peer -> {
+            peer.readHead();
+            peer.writeHead("HTTP/1.1 200 OK", "Transfer-Encoding: chunked");
+            peer.write("4\r\nhalf\r\n");
+        });
         passing.forward();
         var socket = passing.wire.socket();
         write(socket, Wire.head("GET / HTTP/1.1"));
@@ -256,13 +246,12 @@ final class ForwardingIT {
     void clientThatLeavesWhileItWaitsEndsTheRequest() throws Exception {
         var asked = new CountDownLatch(1);
         var left = new CountDownLatch(1);
-        passing.speaks(
-                peer -> {
-                    peer.readHead();
-                    asked.countDown();
-                    assertEquals(-1, peer.in().read());
-                    left.countDown();
-                });
+        passing.speaks(peer -> {
+            peer.readHead();
+            asked.countDown();
+            assertEquals(-1, peer.in().read());
+            left.countDown();
+        });
         passing.forward();
         var socket = passing.wire.socket();
         write(socket, Wire.head("GET / HTTP/1.1"));
@@ -273,12 +262,11 @@ final class ForwardingIT {
 
     @Test
     void connectionsServeOnAfterAReply() throws Exception {
-        passing.speaks(
-                peer -> {
-                    peer.readHead();
-                    peer.writeHead("HTTP/1.1 200 OK", "Content-Length: 2");
-                    peer.write("ok");
-                });
+        passing.speaks(peer -> {
+            peer.readHead();
+            peer.writeHead("HTTP/1.1 200 OK", "Content-Length: 2");
+            peer.write("ok");
+        });
         passing.forward();
         var socket = passing.wire.socket();
         // Many requests, since a response races with the decoding of its request's end.

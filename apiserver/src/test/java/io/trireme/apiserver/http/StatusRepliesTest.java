@@ -72,7 +72,8 @@ final class StatusRepliesTest {
                     "kind": "configmaps"
                   },
                   "code": 404
-                }""";
+                }\
+                """;
         var curl = HttpHeaders.of("User-Agent", "curl/8.0");
         for (var request :
                 new ApiRequest[] {request("pretty=1", HttpHeaders.EMPTY), request("", curl)}) {

@@ -81,26 +81,24 @@ final class TunnelIT {
     @Test
     void upgradeMakesOneConnectionOfTwo() throws Exception {
         byte[] large = text(LARGE);
-        passing.speaks(
-                peer -> {
-                    accepts(peer);
-                    peer.write("first");
-                    peer.in().transferTo(peer.out());
-                });
+        passing.speaks(peer -> {
+            accepts(peer);
+            peer.write("first");
+            peer.in().transferTo(peer.out());
+        });
         passing.forward(Forwarding::asEndless);
         var socket = upgraded();
         assertEquals("first", new String(socket.getInputStream().readNBytes(5), UTF_8));
         var sender =
                 Thread.ofVirtual()
-                        .start(
-                                () -> {
-                                    try {
-                                        socket.getOutputStream().write(large);
-                                        socket.getOutputStream().flush();
-                                    } catch (IOException e) {
-                                        throw new UncheckedIOException(e);
-                                    }
-                                });
+                        .start(() -> {
+                            try {
+                                socket.getOutputStream().write(large);
+                                socket.getOutputStream().flush();
+                            } catch (IOException e) {
+                                throw new UncheckedIOException(e);
+                            }
+                        });
         assertArrayEquals(large, socket.getInputStream().readNBytes(LARGE));
         sender.join();
         assertEquals(1, passing.metrics.counter("trireme_upstream_tunnels").getCount());
@@ -112,13 +110,12 @@ final class TunnelIT {
     @Test
     void tunnelWhoseServerEndsDeliversAllBeforeItsEnd() throws Exception {
         byte[] large = text(LARGE);
-        passing.speaks(
-                peer -> {
-                    accepts(peer);
-                    peer.out().write(large);
-                    peer.socket().shutdownOutput();
-                    assertEquals(-1, peer.in().read());
-                });
+        passing.speaks(peer -> {
+            accepts(peer);
+            peer.out().write(large);
+            peer.socket().shutdownOutput();
+            assertEquals(-1, peer.in().read());
+        });
         passing.forward(Forwarding::asEndless);
         var socket = upgraded();
         assertArrayEquals(large, socket.getInputStream().readAllBytes());
@@ -128,11 +125,10 @@ final class TunnelIT {
     void tunnelWhoseClientEndsDeliversAllBeforeItsEnd() throws Exception {
         byte[] large = text(LARGE);
         var got = new CompletableFuture<byte[]>();
-        passing.speaks(
-                peer -> {
-                    accepts(peer);
-                    got.complete(peer.in().readAllBytes());
-                });
+        passing.speaks(peer -> {
+            accepts(peer);
+            got.complete(peer.in().readAllBytes());
+        });
         passing.forward(Forwarding::asEndless);
         var socket = upgraded();
         socket.getOutputStream().write(large);
@@ -144,11 +140,10 @@ final class TunnelIT {
     /** {@link ForwardingServer#close} sees to it that nothing stays open behind it. */
     @Test
     void clientThatSpeaksBeforeItMayIsCutOff() throws Exception {
-        passing.speaks(
-                peer -> {
-                    accepts(peer);
-                    assertEquals(-1, peer.in().read());
-                });
+        passing.speaks(peer -> {
+            accepts(peer);
+            assertEquals(-1, peer.in().read());
+        });
         passing.forward(Forwarding::asEndless);
         try (var socket = passing.wire.socket()) {
             write(socket, Wire.head("POST /exec HTTP/1.1", UPGRADE) + Wire.head("GET / HTTP/1.1"));
@@ -160,19 +155,18 @@ final class TunnelIT {
     void slowClientOfATunnelHoldsTheServerBack() throws Exception {
         var sent = new AtomicLong();
         long all = 256L * 1024 * 1024;
-        passing.speaks(
-                peer -> {
-                    accepts(peer);
-                    byte[] piece = text(64 * 1024);
-                    try {
-                        while (sent.get() < all) {
-                            peer.out().write(piece);
-                            sent.addAndGet(piece.length);
-                        }
-                    } catch (IOException _) {
-                        // The client has left.
-                    }
-                });
+        passing.speaks(peer -> {
+            accepts(peer);
+            byte[] piece = text(64 * 1024);
+            try {
+                while (sent.get() < all) {
+                    peer.out().write(piece);
+                    sent.addAndGet(piece.length);
+                }
+            } catch (IOException _) {
+                // The client has left.
+            }
+        });
         passing.forward(Forwarding::asEndless);
         var socket = upgraded();
         ForwardingServer.awaitStandstill(sent);
@@ -182,12 +176,11 @@ final class TunnelIT {
 
     @Test
     void refusalOfAnUpgradeIsAReplyLikeOthers() throws Exception {
-        passing.speaks(
-                peer -> {
-                    peer.readHead();
-                    peer.writeHead("HTTP/1.1 403 Forbidden", "Content-Length: 2");
-                    peer.write("no");
-                });
+        passing.speaks(peer -> {
+            peer.readHead();
+            peer.writeHead("HTTP/1.1 403 Forbidden", "Content-Length: 2");
+            peer.write("no");
+        });
         passing.forward(Forwarding::asEndless);
         var socket = passing.wire.socket();
         write(socket, Wire.head("POST /exec HTTP/1.1", UPGRADE));
@@ -201,12 +194,11 @@ final class TunnelIT {
     @Test
     void serverThatStopsEndsItsTunnelsAtOnce() throws Exception {
         var ended = new CountDownLatch(1);
-        passing.speaks(
-                peer -> {
-                    accepts(peer);
-                    assertEquals(-1, peer.in().read());
-                    ended.countDown();
-                });
+        passing.speaks(peer -> {
+            accepts(peer);
+            assertEquals(-1, peer.in().read());
+            ended.countDown();
+        });
         passing.forward(Forwarding::asEndless);
         var socket = upgraded();
         long start = System.nanoTime();
@@ -220,22 +212,21 @@ final class TunnelIT {
     @Test
     void overHttp2NothingIsUpgraded() throws Exception {
         var abandoned = new CountDownLatch(1);
-        passing.wire.serve(
-                (_, target) ->
-                        target.send(
-                                new ApiReply.Upgrade(
-                                        HttpHeaders.EMPTY,
-                                        new ApiReply.Conversation() {
-                                            @Override
-                                            public void hold(UpgradedConnection client) {
-                                                throw new AssertionError("upgraded");
-                                            }
+        passing.wire.serve((_, target) ->
+                target.send(
+                        new ApiReply.Upgrade(
+                                HttpHeaders.EMPTY,
+                                new ApiReply.Conversation() {
+                                    @Override
+                                    public void hold(UpgradedConnection client) {
+                                        throw new AssertionError("upgraded");
+                                    }
 
-                                            @Override
-                                            public void abandon() {
-                                                abandoned.countDown();
-                                            }
-                                        })));
+                                    @Override
+                                    public void abandon() {
+                                        abandoned.countDown();
+                                    }
+                                })));
         try (var client = passing.wire.client(Version.HTTP_2)) {
             var reply = client.send(passing.wire.request("/").build(), BodyHandlers.ofString());
             assertEquals(400, reply.statusCode());

@@ -28,31 +28,37 @@ final class RbacPolicyTest {
                 objects(
                         """
                         {"metadata":{"name":"info"},
-                         "rules":[{"verbs":["get"],"nonResourceURLs":["/healthz","/api/*"]}]}"""),
+                         "rules":[{"verbs":["get"],"nonResourceURLs":["/healthz","/api/*"]}]}\
+                        """),
                 objects(
                         """
                         {"metadata":{"name":"reader","namespace":"t"},"rules":[
                           {"apiGroups":[""],"resources":["pods","pods/log"],"verbs":["get","list"]},
                           {"apiGroups":[""],"resources":["configmaps"],"resourceNames":["one"],
                            "verbs":["get","update"]},
-                          {"apiGroups":["apps"],"resources":["*/scale"],"verbs":["*"]}]}"""),
+                          {"apiGroups":["apps"],"resources":["*/scale"],"verbs":["*"]}]}\
+                        """),
                 objects(
                         """
                         {"metadata":{"name":"info"},"roleRef":{"kind":"ClusterRole","name":"info"},
-                         "subjects":[{"kind":"Group","name":"system:authenticated"}]}""",
+                         "subjects":[{"kind":"Group","name":"system:authenticated"}]}\
+                        """,
                         """
                         {"metadata":{"name":"ghost"},"roleRef":{"kind":"ClusterRole","name":"ghost"},
-                         "subjects":[{"kind":"User","name":"bob"}]}"""),
+                         "subjects":[{"kind":"User","name":"bob"}]}\
+                        """),
                 objects(
                         """
                         {"metadata":{"name":"alice","namespace":"t"},
                          "roleRef":{"kind":"Role","name":"reader"},
                          "subjects":[{"kind":"User","name":"alice"},
-                                     {"kind":"ServiceAccount","name":"default"}]}""",
+                                     {"kind":"ServiceAccount","name":"default"}]}\
+                        """,
                         """
                         {"metadata":{"name":"ghost","namespace":"t"},
                          "roleRef":{"kind":"Role","name":"ghost"},
-                         "subjects":[{"kind":"User","name":"bob"}]}"""));
+                         "subjects":[{"kind":"User","name":"bob"}]}\
+                        """));
     }
 
     private static Attributes resource(User user, String verb, String what) {
@@ -125,20 +131,24 @@ final class RbacPolicyTest {
                         objects(
                                 """
                                 {"metadata":{"name":"admin"},"rules":null,"aggregationRule":{
-                                 "clusterRoleSelectors":[{"matchLabels":{"to":"admin"}}]}}""",
+                                 "clusterRoleSelectors":[{"matchLabels":{"to":"admin"}}]}}\
+                                """,
                                 """
                                 {"metadata":{"name":"edit","labels":{"to":"admin"}},"aggregationRule":{
-                                 "clusterRoleSelectors":[{"matchLabels":{"to":"edit"}}]}}""",
+                                 "clusterRoleSelectors":[{"matchLabels":{"to":"edit"}}]}}\
+                                """,
                                 """
                                 {"metadata":{"name":"some","labels":{"to":"edit"}},"rules":[
-                                 {"verbs":["get"],"apiGroups":[""],"resources":["pods"]}]}"""),
+                                 {"verbs":["get"],"apiGroups":[""],"resources":["pods"]}]}\
+                                """),
                         List.of(),
                         List.of(),
                         objects(
                                 """
                                 {"metadata":{"name":"a","namespace":"n"},
                                  "roleRef":{"kind":"ClusterRole","name":"admin"},
-                                 "subjects":[{"kind":"User","name":"alice"}]}"""));
+                                 "subjects":[{"kind":"User","name":"alice"}]}\
+                                """));
         assertEquals(true, policy.decide(resource(ALICE, "get", "n//pods//x")).allowed());
         assertEquals(false, policy.decide(resource(ALICE, "get", "m//pods//x")).allowed());
         assertEquals(1, policy.rulesFor(ALICE, "n").rules().size());
@@ -152,13 +162,16 @@ final class RbacPolicyTest {
                                 """
                                 {"metadata":{"name":"sum"},"rules":null,"aggregationRule":{
                                  "clusterRoleSelectors":[{"matchLabels":{"to":"sum"},
-                                  "matchExpressions":[{"key":"off","operator":"DoesNotExist"}]}]}}""",
+                                  "matchExpressions":[{"key":"off","operator":"DoesNotExist"}]}]}}\
+                                """,
                                 """
                                 {"metadata":{"name":"out","labels":{"to":"sum","off":""}},"rules":[
-                                 {"verbs":["get"],"apiGroups":[""],"resources":["secrets"]}]}""",
+                                 {"verbs":["get"],"apiGroups":[""],"resources":["secrets"]}]}\
+                                """,
                                 """
                                 {"metadata":{"name":"in","labels":{"to":"sum"}},"rules":[
-                                 {"verbs":["get"],"apiGroups":[""],"resources":["pods"]}]}"""),
+                                 {"verbs":["get"],"apiGroups":[""],"resources":["pods"]}]}\
+                                """),
                         List.of(),
                         List.of(),
                         List.of());

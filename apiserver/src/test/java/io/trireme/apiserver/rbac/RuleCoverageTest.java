@@ -81,7 +81,8 @@ final class RuleCoverageTest {
                 """
                 {APIGroups:[""], Resources:["pods"], ResourceNames:["a"], Verbs:["get"]}
                 {APIGroups:[""], Resources:["pods"], Verbs:["get" "list"]}
-                {NonResourceURLs:["/x"], Verbs:["get"]}""",
+                {NonResourceURLs:["/x"], Verbs:["get"]}\
+                """,
                 RuleCoverage.print(
                         List.of(
                                 urls("get", "/x"),

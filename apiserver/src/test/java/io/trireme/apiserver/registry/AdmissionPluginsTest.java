@@ -67,7 +67,8 @@ final class AdmissionPluginsTest {
                 """
                 {'metadata': {'name': 'narrow',
                               'annotations': {'kubernetes.io/enforce-mountable-secrets': 'true'}},
-                 'secrets': [{'name': 'own'}]}""");
+                 'secrets': [{'name': 'own'}]}\
+                """);
         String narrow = ", 'serviceAccountName': 'narrow', ";
         String volume = narrow + "'volumes': [{'name': 's', 'secret': {'secretName': 'own'}}]";
         String unlisted =
@@ -116,13 +117,15 @@ final class AdmissionPluginsTest {
                 """
                 {'metadata': {'name': 'p'}, 'spec': {'nodeName': 'n',
                  'initContainers': [{'name': 'i', 'image': 'i', 'resources': {'requests': {'cpu': '100m'}}}],
-                 'containers': [{'name': 'c', 'image': 'i', 'resources': {'requests': {'cpu': '100m'}}}]}}""");
+                 'containers': [{'name': 'c', 'image': 'i', 'resources': {'requests': {'cpu': '100m'}}}]}}\
+                """);
         var running =
                 api.patch(
                         PODS + "/p/status",
                         """
-                {'status': {'containerStatuses': [{'name': 'c', 'image': 'i', 'state': {'running': {}},
-                                                   'resources': {'requests': {'cpu': '100m'}}}]}}""");
+                        {'status': {'containerStatuses': [{'name': 'c', 'image': 'i', 'state': {'running': {}},
+                                                           'resources': {'requests': {'cpu': '100m'}}}]}}\
+                        """);
         assertEquals(200, running.status(), running::body);
     }
 
@@ -178,9 +181,10 @@ final class AdmissionPluginsTest {
                 api.post(
                         PODS,
                         """
-                {'metadata': {'name': 'p'}, 'spec': {
-                 'initContainers': [{'name': 's', 'restartPolicy': 'Always', %1$s}],
-                 'containers': [{'name': 'a', %1$s}, {'name': 'b', 'image': 'i'}]}}"""
+                        {'metadata': {'name': 'p'}, 'spec': {
+                         'initContainers': [{'name': 's', 'restartPolicy': 'Always', %1$s}],
+                         'containers': [{'name': 'a', %1$s}, {'name': 'b', 'image': 'i'}]}}\
+                        """
                                 .formatted(limited));
 
         assertDenied(403, "maximum memory usage per Pod is 1Gi, but limit is 1536Mi", denied);
@@ -243,7 +247,8 @@ final class AdmissionPluginsTest {
                 DEFAULT + "persistentvolumeclaims",
                 """
                 {'metadata': {'name': 'c'}, 'spec': {'accessModes': ['ReadWriteOnce'],
-                 'resources': {'requests': {'storage': '1Gi'}}}}""");
+                 'resources': {'requests': {'storage': '1Gi'}}}}\
+                """);
 
         var grown =
                 api.patch(

@@ -71,7 +71,8 @@ final class AdmissionPoliciesTest {
                         + "/namespaces/default/horizontalpodautoscalers?dryRun=All",
                 """
                 {'metadata': {'name': 'h'}, 'spec': {'maxReplicas': %d %s,
-                 'scaleTargetRef': {'apiVersion': 'apps/v1', 'kind': 'Deployment', 'name': 'd'}}}"""
+                 'scaleTargetRef': {'apiVersion': 'apps/v1', 'kind': 'Deployment', 'name': 'd'}}}\
+                """
                         .formatted(max, more));
     }
 
@@ -163,7 +164,8 @@ final class AdmissionPoliciesTest {
                 DEFAULT + "replicationcontrollers",
                 """
                 {'metadata': {'name': 'r'}, 'spec': {'template': {'metadata': {'labels': {'a': 'b'}},
-                 'spec': {'containers': [{'name': 'c', 'image': 'i'}]}}}}""");
+                 'spec': {'containers': [{'name': 'c', 'image': 'i'}]}}}}\
+                """);
         mutate(
                 rule("UPDATE", "/v1/replicationcontrollers/scale"),
                 "Object{spec: Object.spec{replicas: 3}}");
@@ -237,9 +239,10 @@ final class AdmissionPoliciesTest {
                         "p",
                         ON_MAPS,
                         """
-                'validations': [{'expression': 'true'}, {'expression': 'false', 'message': 'no'}],
-                'auditAnnotations': [{'key': 'name', 'valueExpression': 'string(object.metadata.name)'},
-                                     {'key': 'none', 'valueExpression': 'null'}]"""));
+                        'validations': [{'expression': 'true'}, {'expression': 'false', 'message': 'no'}],
+                        'auditAnnotations': [{'key': 'name', 'valueExpression': 'string(object.metadata.name)'},
+                                             {'key': 'none', 'valueExpression': 'null'}]\
+                        """));
         api.create(BINDINGS, binding("p", ", 'validationActions': ['Audit']"));
 
         assertEquals(
@@ -278,12 +281,14 @@ final class AdmissionPoliciesTest {
                 """
                 {'metadata': {'name': 'author'}, 'rules': [
                   {'apiGroups': ['admissionregistration.k8s.io'], 'resources': ['*'], 'verbs': ['*']},
-                  {'apiGroups': [''], 'resources': ['configmaps'], 'verbs': ['get']}]}""");
+                  {'apiGroups': [''], 'resources': ['configmaps'], 'verbs': ['get']}]}\
+                """);
         api.create(
                 rbac + "clusterrolebindings",
                 """
                 {'metadata': {'name': 'author'}, 'subjects': [{'kind': 'User', 'name': 'alice'}],
-                 'roleRef': {'kind': 'ClusterRole', 'name': 'author'}}""");
+                 'roleRef': {'kind': 'ClusterRole', 'name': 'author'}}\
+                """);
         String onKind = validation("true") + ", 'paramKind': {'apiVersion': 'v1', 'kind': '%s'}";
         String reference =
                 ", 'validationActions': ['Deny'], 'paramRef': {%s, 'parameterNotFoundAction': 'Allow'}";

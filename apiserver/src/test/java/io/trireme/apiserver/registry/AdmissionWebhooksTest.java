@@ -91,14 +91,16 @@ final class AdmissionWebhooksTest {
         patchWith(
                 """
                 [{"op": "add", "path": "/spec/containers/-",
-                  "value": {"name": "sidecar", "image": "proxy", "unknown": 1}}]""");
+                  "value": {"name": "sidecar", "image": "proxy", "unknown": 1}}]\
+                """);
         var pod =
                 registry.call(
                         "POST",
                         PODS,
                         """
                         {"metadata": {"name": "p"},
-                         "spec": {"containers": [{"name": "c", "image": "i"}]}}""");
+                         "spec": {"containers": [{"name": "c", "image": "i"}]}}\
+                        """);
         assertEquals(201, pod.status(), pod.body());
         var sidecar = pod.json().at("/spec/containers/1");
         assertEquals("Always", sidecar.path("imagePullPolicy").asString());
@@ -121,7 +123,8 @@ final class AdmissionWebhooksTest {
                 """
                 [{"op": "replace", "path": "/metadata/creationTimestamp",
                   "value": "2001-01-01T00:00:00Z"},
-                 {"op": "add", "path": "/data", "value": {"by": "webhook"}}]""");
+                 {"op": "add", "path": "/data", "value": {"by": "webhook"}}]\
+                """);
         var changed =
                 registry.patch(
                         "merge", MAPS + "/a", "{\"metadata\": {\"labels\": {\"x\": \"y\"}}}");
@@ -136,7 +139,8 @@ final class AdmissionWebhooksTest {
         response =
                 """
                 {"allowed": false, "warnings": ["think again"],
-                 "status": {"code": 409, "reason": "Conflict", "message": "not on Sundays"}}""";
+                 "status": {"code": 409, "reason": "Conflict", "message": "not on Sundays"}}\
+                """;
         var refused = create("a");
         assertEquals(409, refused.status());
         assertEquals("Conflict", refused.text("/reason"));
@@ -211,7 +215,8 @@ final class AdmissionWebhooksTest {
                 "configmaps",
                 """
                 , "matchConditions": [{"name": "others",
-                   "expression": "request.userInfo.username != 'admin'"}]""");
+                   "expression": "request.userInfo.username != 'admin'"}]\
+                """);
         assertEquals(201, create("a").status());
         assertEquals(0, webhook.reviews.size());
     }
@@ -250,10 +255,8 @@ final class AdmissionWebhooksTest {
     private double seconds(String histogram) {
         return PrometheusText.of(registry.requestMetrics)
                 .lines()
-                .filter(
-                        line ->
-                                line.startsWith(histogram + "_sum{")
-                                        && line.contains("\"configmaps\""))
+                .filter(line ->
+                        line.startsWith(histogram + "_sum{") && line.contains("\"configmaps\""))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
                 .sum();
     }

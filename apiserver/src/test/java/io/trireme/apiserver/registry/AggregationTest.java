@@ -97,11 +97,9 @@ final class AggregationTest {
 
     /** Until it is known where requests are passed on, too: that may be a moment later. */
     private void awaitReason(String reason) {
-        await(
-                () ->
-                        condition().path("reason").asString("").equals(reason)
-                                && registry.get(THINGS).status()
-                                        == (reason.equals("Passed") ? 200 : 503));
+        await(() ->
+                condition().path("reason").asString("").equals(reason)
+                        && registry.get(THINGS).status() == (reason.equals("Passed") ? 200 : 503));
         remote.asked.clear();
     }
 

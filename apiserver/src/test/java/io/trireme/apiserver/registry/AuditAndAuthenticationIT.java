@@ -59,12 +59,11 @@ class AuditAndAuthenticationIT {
     static void start() throws Exception {
         issuer = new MockIssuer();
         webhook = new MockEndpoint();
-        webhook.respondWith(
-                call ->
-                        new MockEndpoint.Response(
-                                200,
-                                "{\"status\":{\"authenticated\":%s,\"user\":{\"username\":\"hooked\"}}}"
-                                        .formatted(call.body().contains("\"opaque\""))));
+        webhook.respondWith(call ->
+                new MockEndpoint.Response(
+                        200,
+                        "{\"status\":{\"authenticated\":%s,\"user\":{\"username\":\"hooked\"}}}"
+                                .formatted(call.body().contains("\"opaque\""))));
         var log =
                 new AuditConfig.Log(directory.resolve("audit.log"), 0, 0, Duration.ZERO, false, 0);
         var audit =

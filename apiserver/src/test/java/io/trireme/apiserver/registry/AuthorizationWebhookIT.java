@@ -133,7 +133,8 @@ final class AuthorizationWebhookIT {
                 {"resourceAttributes":{"namespace":"default","verb":"list","version":"v1","resource":"secrets",
                   "fieldSelector":{"requirements":[{"key":"type","operator":"NotIn","values":["a"]}]},
                   "labelSelector":{"requirements":[{"key":"app","operator":"In","values":["web"]}]}},
-                 "user":"alice","groups":["dev","system:authenticated"],"uid":"alice-uid"}""";
+                 "user":"alice","groups":["dev","system:authenticated"],"uid":"alice-uid"}\
+                """;
         assertEquals(
                 List.of(Json.parse(expected.getBytes(UTF_8))),
                 reviews.stream().map(one -> one.path("spec")).toList());

@@ -54,7 +54,8 @@ final class CacheFallbackTest {
                 PODS,
                 """
                 {"metadata":{"name":"p","labels":{"a":"b"}},"spec":{"nodeName":"n",
-                "containers":[{"name":"c","image":"i"}]}}""");
+                "containers":[{"name":"c","image":"i"}]}}\
+                """);
         var running = "{\"status\":{\"phase\":\"Running\"}}";
         assertEquals(200, registry.patch("merge", PODS + "/p/status", running).status());
         created(RBAC + "/clusterroles", role("writer", "create", "rolebindings"));
@@ -70,14 +71,16 @@ final class CacheFallbackTest {
                 BUDGETS,
                 """
                 {"metadata":{"name":"pdb"},
-                "spec":{"minAvailable":1,"selector":{"matchLabels":{"a":"b"}}}}""");
+                "spec":{"minAvailable":1,"selector":{"matchLabels":{"a":"b"}}}}\
+                """);
         created(
                 DEFINITIONS,
                 """
                 {"metadata":{"name":"things.example.org"},"spec":{"group":"example.org",
                 "scope":"Cluster","names":{"plural":"things","kind":"Thing"},
                 "versions":[{"name":"v1","served":true,"storage":true,
-                "schema":{"openAPIV3Schema":{"type":"object"}}}]}}""");
+                "schema":{"openAPIV3Schema":{"type":"object"}}}]}}\
+                """);
         var widened = role("harmless", "*", "*");
         var put = registry.call("PUT", RBAC + "/clusterroles/harmless", widened);
         assertEquals(200, put.status(), put.body());
@@ -87,13 +90,12 @@ final class CacheFallbackTest {
         emptied = begin(() -> registry.call("DELETE", SECRETS, ""));
         eviction = begin(() -> registry.call("POST", PODS + "/p/eviction", NAMED.formatted("p")));
         binding =
-                begin(
-                        () ->
-                                registry.call(
-                                        "POST",
-                                        RBAC + "/namespaces/default/rolebindings",
-                                        HttpHeaders.of("Authorization", "Bearer alice"),
-                                        binding("more", "harmless")));
+                begin(() ->
+                        registry.call(
+                                "POST",
+                                RBAC + "/namespaces/default/rolebindings",
+                                HttpHeaders.of("Authorization", "Bearer alice"),
+                                binding("more", "harmless")));
         unknown = begin(() -> registry.get("/apis/example.org/v1/others"));
         defined = begin(() -> registry.get("/apis/example.org/v1/things"));
         watch = begin(() -> registry.watch(MAPS + "?watch=true"));
@@ -116,15 +118,17 @@ final class CacheFallbackTest {
 
     private static String role(String name, String verb, String resource) {
         return """
-               {"metadata":{"name":"%s"},"rules":[{"verbs":["%s"],
-               "apiGroups":["rbac.authorization.k8s.io"],"resources":["%s"]}]}"""
+        {"metadata":{"name":"%s"},"rules":[{"verbs":["%s"],
+        "apiGroups":["rbac.authorization.k8s.io"],"resources":["%s"]}]}\
+        """
                 .formatted(name, verb, resource);
     }
 
     private static String binding(String name, String role) {
         return """
-               {"metadata":{"name":"%s"},"subjects":[{"kind":"User","name":"alice"}],
-               "roleRef":{"apiGroup":"rbac.authorization.k8s.io","kind":"ClusterRole","name":"%s"}}"""
+        {"metadata":{"name":"%s"},"subjects":[{"kind":"User","name":"alice"}],
+        "roleRef":{"apiGroup":"rbac.authorization.k8s.io","kind":"ClusterRole","name":"%s"}}\
+        """
                 .formatted(name, role);
     }
 

@@ -35,7 +35,8 @@ final class ConformanceCasesTest {
                 """
                 {"metadata": {"name": "w"}, "webhooks": [{"name": "w.example.com",
                  "clientConfig": {"service": {"namespace": "default", "name": "s", "path": ""}},
-                 "sideEffects": "None", "admissionReviewVersions": ["v1"]}]}""");
+                 "sideEffects": "None", "admissionReviewVersions": ["v1"]}]}\
+                """);
     }
 
     @Test
@@ -63,20 +64,23 @@ final class ConformanceCasesTest {
         create(
                 PODS,
                 """
-                {"metadata": {"name": "p"}, "spec": {"containers": [{"name": "c", "image": "i"}]}}""");
+                {"metadata": {"name": "p"}, "spec": {"containers": [{"name": "c", "image": "i"}]}}\
+                """);
 
         var same =
                 registry.patch(
                         "merge",
                         PODS + "/p",
                         """
-                {"spec": {"tolerations": null, "priority": null, "preemptionPolicy": null}}""");
+                        {"spec": {"tolerations": null, "priority": null, "preemptionPolicy": null}}\
+                        """);
         var more =
                 registry.patch(
                         "merge",
                         PODS + "/p",
                         """
-                {"spec": {"tolerations": [{"key": "foo", "operator": "Exists"}]}}""");
+                        {"spec": {"tolerations": [{"key": "foo", "operator": "Exists"}]}}\
+                        """);
 
         assertEquals("1", same.text("/metadata/generation"), same::body);
         assertEquals("2", more.text("/metadata/generation"), more::body);
@@ -88,14 +92,16 @@ final class ConformanceCasesTest {
         var published =
                 published(
                         """
-                {"type": "object", "x-kubernetes-preserve-unknown-fields": true,
-                 "properties": {"spec": {"type": "object"}}}""");
+                        {"type": "object", "x-kubernetes-preserve-unknown-fields": true,
+                         "properties": {"spec": {"type": "object"}}}\
+                        """);
 
         assertEquals(
                 json(
                         """
-                {"type": "object", "x-kubernetes-group-version-kind":
-                  [{"group": "example.com", "version": "v1", "kind": "Thing"}]}"""),
+                        {"type": "object", "x-kubernetes-group-version-kind":
+                          [{"group": "example.com", "version": "v1", "kind": "Thing"}]}\
+                        """),
                 published);
     }
 
@@ -104,17 +110,19 @@ final class ConformanceCasesTest {
         var published =
                 published(
                         """
-                {"type": "object", "properties": {"spec": {
-                  "type": "object", "required": ["maybe", "free"], "properties": {
-                    "maybe": {"type": "array", "nullable": true, "items": {"type": "string"}},
-                    "free": {"type": "object", "x-kubernetes-preserve-unknown-fields": true,
-                             "properties": {"a": {"type": "string"}}}}}}}""");
+                        {"type": "object", "properties": {"spec": {
+                          "type": "object", "required": ["maybe", "free"], "properties": {
+                            "maybe": {"type": "array", "nullable": true, "items": {"type": "string"}},
+                            "free": {"type": "object", "x-kubernetes-preserve-unknown-fields": true,
+                                     "properties": {"a": {"type": "string"}}}}}}}\
+                        """);
 
         assertEquals(
                 json(
                         """
-                {"type": "object", "required": ["free"], "properties": {
-                  "maybe": {}, "free": {"x-kubernetes-preserve-unknown-fields": true}}}"""),
+                        {"type": "object", "required": ["free"], "properties": {
+                          "maybe": {}, "free": {"x-kubernetes-preserve-unknown-fields": true}}}\
+                        """),
                 published.at("/properties/spec"));
     }
 
@@ -125,7 +133,8 @@ final class ConformanceCasesTest {
                 {"metadata": {"name": "things.example.com"}, "spec": {"group": "example.com",
                  "scope": "Cluster", "names": {"plural": "things", "kind": "Thing"},
                  "versions": [{"name": "v1", "served": true, "storage": true,
-                               "schema": {"openAPIV3Schema": %s}}]}}"""
+                               "schema": {"openAPIV3Schema": %s}}]}}\
+                """
                         .formatted(schema));
         registry.catchUp();
         return registry.get("/openapi/v2").json().at("/definitions/com.example.v1.Thing");

@@ -11,7 +11,8 @@ final class CreateRightTest {
     private static final String RBAC = "/apis/rbac.authorization.k8s.io/v1";
     private static final String LEASE =
             """
-            {"apiVersion":"coordination.k8s.io/v1","kind":"Lease","metadata":{"name":"x"}}""";
+            {"apiVersion":"coordination.k8s.io/v1","kind":"Lease","metadata":{"name":"x"}}\
+            """;
 
     /** Update and patch alone do not let anyone create by the way. */
     @ParameterizedTest
@@ -29,14 +30,16 @@ final class CreateRightTest {
                     RBAC + "/clusterroles",
                     """
                     {"metadata":{"name":"r"},"rules":[{"verbs":["%s"],
-                     "apiGroups":["coordination.k8s.io"],"resources":["leases"]}]}"""
+                     "apiGroups":["coordination.k8s.io"],"resources":["leases"]}]}\
+                    """
                             .formatted(verbs.replace(" ", "\",\"")));
             registry.call(
                     "POST",
                     RBAC + "/clusterrolebindings",
                     """
                     {"metadata":{"name":"b"},"subjects":[{"kind":"User","name":"bob"}],
-                     "roleRef":{"kind":"ClusterRole","name":"r"}}""");
+                     "roleRef":{"kind":"ClusterRole","name":"r"}}\
+                    """);
             // A list waits for the caches, on which decisions are made.
             assertEquals(200, registry.get(RBAC + "/clusterrolebindings").status());
             var answer =

@@ -194,13 +194,12 @@ final class CustomResourcesTest {
                               "value": {"jsonPath": ".spec.size"}}]
                             """);
             assertEquals(200, changed.status(), changed.body());
-            await(
-                    () ->
-                            registry.get(WIDGETS + "?fieldSelector=spec.size%3D3")
-                                            .json()
-                                            .path("items")
-                                            .size()
-                                    == 2);
+            await(() ->
+                    registry.get(WIDGETS + "?fieldSelector=spec.size%3D3")
+                                    .json()
+                                    .path("items")
+                                    .size()
+                            == 2);
         }
     }
 

@@ -94,11 +94,10 @@ final class DefinitionCleanupTest {
         create("slow", "a", "");
         var begun = new CountDownLatch(1);
         var goOn = new CountDownLatch(1);
-        store.beforeNextRemoval(
-                () -> {
-                    begun.countDown();
-                    assertTrue(reached(goOn));
-                });
+        store.beforeNextRemoval(() -> {
+            begun.countDown();
+            assertTrue(reached(goOn));
+        });
 
         assertEquals(200, registry.call("DELETE", definition("slow"), "").status());
         assertTrue(reached(begun));
@@ -177,13 +176,13 @@ final class DefinitionCleanupTest {
                         "POST",
                         DEFINITIONS,
                         """
-                {"metadata": {"name": "networkpolicies.networking.k8s.io",
-                              "annotations": {"api-approved.kubernetes.io": "unapproved"}},
-                 "spec": {"group": "networking.k8s.io", "scope": "Namespaced",
-                  "names": {"plural": "networkpolicies", "kind": "NetworkPolicy"},
-                  "versions": [{"name": "%s", "served": true, "storage": true,
-                                "schema": {"openAPIV3Schema": {"type": "object"}}}]}}
-                """
+                        {"metadata": {"name": "networkpolicies.networking.k8s.io",
+                                      "annotations": {"api-approved.kubernetes.io": "unapproved"}},
+                         "spec": {"group": "networking.k8s.io", "scope": "Namespaced",
+                          "names": {"plural": "networkpolicies", "kind": "NetworkPolicy"},
+                          "versions": [{"name": "%s", "served": true, "storage": true,
+                                        "schema": {"openAPIV3Schema": {"type": "object"}}}]}}
+                        """
                                 .formatted(version));
         assertEquals(201, defined.status(), defined.body());
         String namesake = DEFINITIONS + "/networkpolicies.networking.k8s.io";

@@ -77,7 +77,8 @@ final class EventLifeTest {
                         {"metadata":{"name":"n"},"eventTime":"2026-01-02T03:04:05.000000Z",\
                         "reportingController":"c/c","reportingInstance":"i","action":"Act",\
                         "reason":"Why","type":"Normal","regarding":{"kind":"Pod",\
-                        "namespace":"default","name":"p"}}""");
+                        "namespace":"default","name":"p"}}\
+                        """);
         assertEquals(201, created.status(), created.body());
         expireAll();
         assertEquals(404, status("n"));

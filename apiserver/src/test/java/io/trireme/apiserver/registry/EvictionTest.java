@@ -51,7 +51,8 @@ final class EvictionTest {
                 PODS,
                 """
                 {"metadata":{"name":"%s","labels":{"a":"b"}},"spec":{"nodeName":"n",
-                "containers":[{"name":"c","image":"i"}]}}"""
+                "containers":[{"name":"c","image":"i"}]}}\
+                """
                         .formatted(name));
         var answer =
                 server().patch(
@@ -59,7 +60,8 @@ final class EvictionTest {
                                 PODS + "/" + name + "/status",
                                 """
                                 {"status":{"phase":"%s","conditions":
-                                [{"type":"Ready","status":"%s"}]}}"""
+                                [{"type":"Ready","status":"%s"}]}}\
+                                """
                                         .formatted(phase, ready ? "True" : "False"));
         assertEquals(200, answer.status(), answer.body());
     }
@@ -70,7 +72,8 @@ final class EvictionTest {
                 BUDGETS,
                 """
                 {"metadata":{"name":"pdb"},"spec":{"minAvailable":1%s,
-                "selector":{"matchLabels":{"a":"b"}}}}"""
+                "selector":{"matchLabels":{"a":"b"}}}}\
+                """
                         .formatted(
                                 policy.isEmpty()
                                         ? ""
@@ -81,7 +84,8 @@ final class EvictionTest {
                                 BUDGETS + "/pdb/status",
                                 """
                                 {"status":{"observedGeneration":1,"disruptionsAllowed":%d,
-                                "currentHealthy":%d,"desiredHealthy":%d,"expectedPods":3}}"""
+                                "currentHealthy":%d,"desiredHealthy":%d,"expectedPods":3}}\
+                                """
                                         .formatted(allowed, healthy, desired));
         assertEquals(200, answer.status(), answer.body());
     }
@@ -209,7 +213,8 @@ final class EvictionTest {
                 """
                 {"metadata":{"name":"p","annotations":{"trireme.io/failover":"fenced"}},
                 "spec":{"nodeName":"n","terminationGracePeriodSeconds":0,
-                "containers":[{"name":"c","image":"i"}]}}""");
+                "containers":[{"name":"c","image":"i"}]}}\
+                """);
 
         for (int attempt = 0; attempt < 2; attempt++) {
             var answer = server().call(method, PODS + path, body);

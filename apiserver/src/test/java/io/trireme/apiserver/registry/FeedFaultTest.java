@@ -40,14 +40,13 @@ final class FeedFaultTest {
     }
 
     private void breakWatchWith(Throwable cause) {
-        store.breakWatch(
-                () -> {
-                    switch (cause) {
-                        case RuntimeException failure -> throw failure;
-                        case Error error -> throw error;
-                        default -> throw new AssertionError(cause);
-                    }
-                });
+        store.breakWatch(() -> {
+            switch (cause) {
+                case RuntimeException failure -> throw failure;
+                case Error error -> throw error;
+                default -> throw new AssertionError(cause);
+            }
+        });
     }
 
     @ParameterizedTest
@@ -76,11 +75,10 @@ final class FeedFaultTest {
     @Test
     void failureOfTheStoreIsTriedAgainAndNoFault() {
         var tries = new AtomicInteger();
-        store.breakWatch(
-                () -> {
-                    tries.incrementAndGet();
-                    throw new StoreException.Unavailable("no leader is known");
-                });
+        store.breakWatch(() -> {
+            tries.incrementAndGet();
+            throw new StoreException.Unavailable("no leader is known");
+        });
         Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> tries.get() >= 2);
         assertFalse(registry.api.fault().isDone());
     }

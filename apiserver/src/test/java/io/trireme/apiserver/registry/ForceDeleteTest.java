@@ -23,12 +23,14 @@ final class ForceDeleteTest {
         create(
                 "/api/v1/namespaces/default/serviceaccounts",
                 """
-                {"metadata":{"name":"default"}}""");
+                {"metadata":{"name":"default"}}\
+                """);
         createPod();
         create(
                 POD + "/binding",
                 """
-                {"metadata":{"name":"p"},"target":{"kind":"Node","name":"n1"}}""");
+                {"metadata":{"name":"p"},"target":{"kind":"Node","name":"n1"}}\
+                """);
     }
 
     @AfterEach
@@ -46,7 +48,8 @@ final class ForceDeleteTest {
             create(
                     PODS,
                     """
-                    {"metadata":{"name":"p"},"spec":{"containers":[{"name":"c","image":"i"}]}}""");
+                    {"metadata":{"name":"p"},"spec":{"containers":[{"name":"c","image":"i"}]}}\
+                    """);
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
@@ -93,36 +96,32 @@ final class ForceDeleteTest {
     /** A kubelet writes what became of the pod, and then removes it. */
     @Test
     void removalBySomebodyWhoWroteBeforeIsAsGood() throws InterruptedException {
-        store.beforeNextRemoval(
-                () -> {
-                    label("ended");
-                    store.beforeNextRemoval(this::nodeDeletes);
-                });
+        store.beforeNextRemoval(() -> {
+            label("ended");
+            store.beforeNextRemoval(this::nodeDeletes);
+        });
         assertEquals(200, forceDelete().status());
         assertEquals(404, registry.get(POD).status());
     }
 
     @Test
     void podThatTakesTheNameMeanwhileStays() throws InterruptedException {
-        store.beforeNextRemoval(
-                () -> {
-                    label("ended");
-                    store.beforeNextRemoval(
-                            () -> {
-                                nodeDeletes();
-                                createPod();
-                            });
-                });
+        store.beforeNextRemoval(() -> {
+            label("ended");
+            store.beforeNextRemoval(() -> {
+                nodeDeletes();
+                createPod();
+            });
+        });
         assertEquals(200, forceDelete().status());
         assertEquals(200, registry.get(POD).status());
     }
 
     @Test
     void deleteAfterARemovalOfUnknownOutcomeFinishesIt() throws InterruptedException {
-        store.beforeNextRemoval(
-                () -> {
-                    throw new StoreException.OutcomeUnknown("the leader changed", null);
-                });
+        store.beforeNextRemoval(() -> {
+            throw new StoreException.OutcomeUnknown("the leader changed", null);
+        });
         assertNotEquals(200, forceDelete().status());
         assertEquals(
                 0, registry.get(POD).json().at("/metadata/deletionGracePeriodSeconds").asInt(-1));

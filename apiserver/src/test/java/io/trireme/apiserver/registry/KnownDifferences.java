@@ -286,29 +286,22 @@ public final class KnownDifferences {
             }
         }
         var unexplained = new TreeMap<Kind, TreeSet<String>>();
-        outcomes.forEach(
-                (number, outcome) -> {
-                    if (!(outcome instanceof ReplayOutcome.Equal) && !isExpected(number, outcome)) {
-                        unexplained
-                                .computeIfAbsent(
-                                        outcome instanceof ReplayOutcome.PassedOver
-                                                ? Kind.PASSED_OVER
-                                                : Kind.DIFFERS,
-                                        _ -> new TreeSet<>())
-                                .add(number);
-                    }
-                });
-        unexplained.forEach(
-                (kind, numbers) ->
-                        lines.add(
-                                new Difference(
-                                                List.copyOf(numbers),
-                                                Map.of(),
-                                                kind,
-                                                NO_REASON,
-                                                List.of())
-                                        .withAnswers(outcomes)
-                                        .toString()));
+        outcomes.forEach((number, outcome) -> {
+            if (!(outcome instanceof ReplayOutcome.Equal) && !isExpected(number, outcome)) {
+                unexplained
+                        .computeIfAbsent(
+                                outcome instanceof ReplayOutcome.PassedOver
+                                        ? Kind.PASSED_OVER
+                                        : Kind.DIFFERS,
+                                _ -> new TreeSet<>())
+                        .add(number);
+            }
+        });
+        unexplained.forEach((kind, numbers) ->
+                lines.add(
+                        new Difference(List.copyOf(numbers), Map.of(), kind, NO_REASON, List.of())
+                                .withAnswers(outcomes)
+                                .toString()));
         if (lines.isEmpty()) {
             Files.deleteIfExists(file);
         } else {

@@ -56,14 +56,13 @@ final class KubectlProcess {
     private static CompletableFuture<String> read(InputStream stream) {
         var whole = new CompletableFuture<String>();
         Thread.ofVirtual()
-                .start(
-                        () -> {
-                            try {
-                                whole.complete(new String(stream.readAllBytes(), UTF_8));
-                            } catch (IOException e) {
-                                whole.completeExceptionally(e);
-                            }
-                        });
+                .start(() -> {
+                    try {
+                        whole.complete(new String(stream.readAllBytes(), UTF_8));
+                    } catch (IOException e) {
+                        whole.completeExceptionally(e);
+                    }
+                });
         return whole;
     }
 }

@@ -301,20 +301,19 @@ final class KubernetesEndpointsTest {
         var servers = List.of(server(A), server(B), server(C));
         var tasks = new ArrayList<Callable<Void>>();
         for (var server : servers) {
-            tasks.add(
-                    () -> {
-                        for (int i = 0; i < 20; i++) {
-                            var endpoint = server.api.advertise();
-                            round(server);
-                            var seen = addresses(server);
-                            assertEquals(seen.size(), new HashSet<>(seen).size(), seen.toString());
-                            assertFalse(seen.isEmpty());
-                            if (i < 19) {
-                                endpoint.close();
-                            }
-                        }
-                        return null;
-                    });
+            tasks.add(() -> {
+                for (int i = 0; i < 20; i++) {
+                    var endpoint = server.api.advertise();
+                    round(server);
+                    var seen = addresses(server);
+                    assertEquals(seen.size(), new HashSet<>(seen).size(), seen.toString());
+                    assertFalse(seen.isEmpty());
+                    if (i < 19) {
+                        endpoint.close();
+                    }
+                }
+                return null;
+            });
         }
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (var done : threads.invokeAll(tasks)) {

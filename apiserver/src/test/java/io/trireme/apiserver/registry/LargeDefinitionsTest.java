@@ -83,10 +83,9 @@ final class LargeDefinitionsTest {
         Awaitility.await()
                 .atMost(Duration.ofSeconds(30))
                 .pollInterval(Duration.ofMillis(10))
-                .until(
-                        () ->
-                                registry.api.catalog().definitions().stream()
-                                        .anyMatch(one -> one.plural().equals(name + "s")));
+                .until(() ->
+                        registry.api.catalog().definitions().stream()
+                                .anyMatch(one -> one.plural().equals(name + "s")));
         return json.length();
     }
 

@@ -301,17 +301,15 @@ final class LargeObjectsTest {
         var stalled = new CountDownLatch(1);
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var slow =
-                    threads.submit(
-                            () -> {
-                                reply.writer()
-                                        .writeTo(
-                                                sink(
-                                                        _ -> {
-                                                            stalled.countDown();
-                                                            new CountDownLatch(1).await();
-                                                        }));
-                                return null;
-                            });
+                    threads.submit(() -> {
+                        reply.writer()
+                                .writeTo(
+                                        sink(_ -> {
+                                            stalled.countDown();
+                                            new CountDownLatch(1).await();
+                                        }));
+                        return null;
+                    });
             stalled.await();
             assertAllMaps(registry.get(MAPS).json().path("items"));
             assertInstanceOf(
@@ -331,19 +329,14 @@ final class LargeObjectsTest {
                 registry.watch(MAPS + "?watch=true&timeoutSeconds=60&resourceVersion=" + from)) {
             Awaitility.await()
                     .atMost(Duration.ofSeconds(30))
-                    .until(
-                            () ->
-                                    watch.lines().size() == 3
-                                            && watch.lines().getLast().endsWith("}}"));
+                    .until(() ->
+                            watch.lines().size() == 3 && watch.lines().getLast().endsWith("}}"));
             var seen =
                     watch.events().stream()
-                            .map(
-                                    event ->
-                                            event.path("type").asString()
-                                                    + " "
-                                                    + event.at("/object/data/k")
-                                                            .asString()
-                                                            .charAt(0))
+                            .map(event ->
+                                    event.path("type").asString()
+                                            + " "
+                                            + event.at("/object/data/k").asString().charAt(0))
                             .toList();
             assertEquals(List.of("MODIFIED b", "MODIFIED c", "DELETED c"), seen);
         }

@@ -83,9 +83,9 @@ final class LimitsTest {
         String path = "/api/v1/namespaces/default/podtemplates";
         String template =
                 """
-    {"metadata": {"name": "a"}, "template": {"spec": {"containers": [
-      {"name": "c", "image": "i", "env": [{"name": "%s"}]}]}}}
-    """
+                {"metadata": {"name": "a"}, "template": {"spec": {"containers": [
+                  {"name": "c", "image": "i", "env": [{"name": "%s"}]}]}}}
+                """
                         .formatted("A".repeat(60_000));
 
         var answer = registry.call("POST", path, template);
@@ -119,9 +119,9 @@ final class LimitsTest {
         String path = "/api/v1/namespaces/default/podtemplates";
         String template =
                 """
-    {"metadata": {"name": "a"}, "template": {"spec": {"containers": [
-      {"name": "c", "image": "i", "env": [{"name": "KEY"}]}]}}}
-    """;
+                {"metadata": {"name": "a"}, "template": {"spec": {"containers": [
+                  {"name": "c", "image": "i", "env": [{"name": "KEY"}]}]}}}
+                """;
         assertEquals(201, registry.call("POST", path, template).status());
 
         var answer =
@@ -137,8 +137,9 @@ final class LimitsTest {
         String name = "A".repeat(200_000);
         String stored =
                 """
-    {"kind":"ControllerRevision","apiVersion":"apps/v1","metadata":{"name":"a",\
-    "namespace":"default","uid":"u","finalizers":["a.test/b"]},"data":{"%s":1},"revision":1}"""
+                {"kind":"ControllerRevision","apiVersion":"apps/v1","metadata":{"name":"a",\
+                "namespace":"default","uid":"u","finalizers":["a.test/b"]},"data":{"%s":1},"revision":1}\
+                """
                         .formatted(name);
         var key = StorageKeys.key(new GroupResource("apps", "controllerrevisions"), "default", "a");
         var _ = registry.store().commit(Transaction.put(key, Bytes.utf8(stored)));

@@ -37,7 +37,8 @@ final class ListFormsTest {
                 PODS,
                 """
                 {"metadata":{"name":"p","annotations":{"a":"}\\"{\\\\"}},"spec":{"nodeName":"n",
-                "containers":[{"name":"c","image":"i"}]}}""");
+                "containers":[{"name":"c","image":"i"}]}}\
+                """);
         status("Running");
     }
 
@@ -59,7 +60,8 @@ final class ListFormsTest {
                         """
                         {"status":{"phase":"%s","containerStatuses":[{"name":"c","image":"i",
                         "imageID":"","ready":false,"restartCount":2,"lastState":{"terminated":
-                        {"exitCode":1,"finishedAt":"2026-01-02T03:04:00Z"}}}]}}"""
+                        {"exitCode":1,"finishedAt":"2026-01-02T03:04:00Z"}}}]}}\
+                        """
                                 .formatted(phase));
         assertEquals(200, answer.status(), answer.body());
     }

@@ -42,28 +42,27 @@ final class MutatingWebhooksTest {
     private WebhookDouble register(String rule, String patch, String more)
             throws InterruptedException {
         var webhook =
-                new WebhookDouble(
-                        review -> {
-                            var uid = review.remove("request").get("uid");
-                            review.putObject("response")
-                                    .set("uid", uid)
-                                    .put("allowed", allowed)
-                                    .put("patchType", "JSONPatch")
-                                    .put(
-                                            "patch",
-                                            Base64.getEncoder()
-                                                    .encodeToString(json(patch).getBytes(UTF_8)))
-                                    .putObject("auditAnnotations")
-                                    .put("note", "seen");
-                            return review;
-                        });
+                new WebhookDouble(review -> {
+                    var uid = review.remove("request").get("uid");
+                    review.putObject("response")
+                            .set("uid", uid)
+                            .put("allowed", allowed)
+                            .put("patchType", "JSONPatch")
+                            .put(
+                                    "patch",
+                                    Base64.getEncoder().encodeToString(json(patch).getBytes(UTF_8)))
+                            .putObject("auditAnnotations")
+                            .put("note", "seen");
+                    return review;
+                });
         webhooks.add(webhook);
         api.create(
                 REGISTRATION + "mutatingwebhookconfigurations",
                 """
                 {'metadata': {'name': 'w%d'}, 'webhooks': [{'name': 'w.example.com', 'clientConfig': %s,
                  'timeoutSeconds': 30, 'sideEffects': 'None', 'admissionReviewVersions': ['v1'],
-                 'rules': [%s] %s}]}"""
+                 'rules': [%s] %s}]}\
+                """
                         .formatted(webhooks.size(), webhook.byUrl("/"), rule, more));
         return webhook;
     }

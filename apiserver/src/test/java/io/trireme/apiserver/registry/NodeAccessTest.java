@@ -186,7 +186,8 @@ final class NodeAccessTest {
                 """
                 {'metadata':{'name':'lists'},'spec':{'matchConstraints':{'resourceRules':[{'apiGroups':[''],
                  'apiVersions':['v1'],'operations':['CREATE'],'resources':['events']}]},'validations':[{'expression':
-                 'authorizer.group(\\'\\').resource(\\'pods\\').fieldSelector(object.message).check(\\'list\\').allowed()'}]}}""");
+                 'authorizer.group(\\'\\').resource(\\'pods\\').fieldSelector(object.message).check(\\'list\\').allowed()'}]}}\
+                """);
         create(
                 base + "ybindings",
                 "{'metadata':{'name':'lists'},'spec':{'policyName':'lists','validationActions':['Deny']}}");

@@ -47,11 +47,11 @@ final class NodePeerViewTest {
         return patch(
                 name + "/status",
                 """
-            {`metadata`: {`annotations`: {`trireme.io/suspected-nodes`: `other`}},
-             `status`: {`images`: [{`names`: [`%s`]}], `conditions`: [
-              {`type`: `DiskPressure`, `status`: `True`},
-              {`type`: `Ready`, `lastHeartbeatTime`: `2026-01-02T03:09:05Z`}]}}
-            """
+                {`metadata`: {`annotations`: {`trireme.io/suspected-nodes`: `other`}},
+                 `status`: {`images`: [{`names`: [`%s`]}], `conditions`: [
+                  {`type`: `DiskPressure`, `status`: `True`},
+                  {`type`: `Ready`, `lastHeartbeatTime`: `2026-01-02T03:09:05Z`}]}}
+                """
                         .formatted("x".repeat(20_000)));
     }
 

@@ -25,7 +25,8 @@ final class NominationTest {
                 "POST",
                 NAMESPACE + "/pods",
                 """
-                {"metadata":{"name":"p"},"spec":{"containers":[{"name":"c","image":"i"}]}}""");
+                {"metadata":{"name":"p"},"spec":{"containers":[{"name":"c","image":"i"}]}}\
+                """);
     }
 
     @AfterEach
@@ -43,7 +44,8 @@ final class NominationTest {
                         "POST",
                         POD + "/binding",
                         """
-                {"metadata":{"name":"p"},"target":{"kind":"Node","name":"n2"}}""");
+                        {"metadata":{"name":"p"},"target":{"kind":"Node","name":"n2"}}\
+                        """);
 
         assertEquals(201, bound.status(), bound.body());
         assertFalse(isNominated());
@@ -58,7 +60,8 @@ final class NominationTest {
     private int nominate(String uid) throws InterruptedException {
         String patch =
                 """
-                {"metadata":{"uid":"%s"},"status":{"nominatedNodeName":"n1"}}"""
+                {"metadata":{"uid":"%s"},"status":{"nominatedNodeName":"n1"}}\
+                """
                         .formatted(uid);
         var type = HttpHeaders.of("Content-Type", "application/strategic-merge-patch+json");
         return registry.call("PATCH", POD + "/status", type, patch).status();

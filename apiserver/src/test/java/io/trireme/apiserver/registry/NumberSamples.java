@@ -152,10 +152,9 @@ final class NumberSamples {
     /** For the fuzzer, which damages the number alone. */
     static List<Sample> all() {
         return Stream.concat(values().stream(), texts().stream())
-                .flatMap(
-                        place ->
-                                Stream.of("80", "-1234567890123456789.5e+10")
-                                        .map(number -> sample(place, number)))
+                .flatMap(place ->
+                        Stream.of("80", "-1234567890123456789.5e+10")
+                                .map(number -> sample(place, number)))
                 .toList();
     }
 

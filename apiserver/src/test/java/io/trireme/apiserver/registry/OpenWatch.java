@@ -26,20 +26,19 @@ final class OpenWatch implements AutoCloseable {
         headers = reply.headers();
         thread =
                 Thread.ofVirtual()
-                        .unstarted(
-                                () -> {
-                                    try {
-                                        switch (reply) {
-                                            case ApiReply.Full full -> sink.write(full.body());
-                                            case ApiReply.Streaming streaming ->
-                                                    streaming.writer().writeTo(sink);
-                                            case ApiReply.Messages _, ApiReply.Upgrade _ ->
-                                                    throw new AssertionError("an upgrade");
-                                        }
-                                    } catch (IOException | InterruptedException _) {
-                                        // The reader closed the watch.
-                                    }
-                                });
+                        .unstarted(() -> {
+                            try {
+                                switch (reply) {
+                                    case ApiReply.Full full -> sink.write(full.body());
+                                    case ApiReply.Streaming streaming ->
+                                            streaming.writer().writeTo(sink);
+                                    case ApiReply.Messages _, ApiReply.Upgrade _ ->
+                                            throw new AssertionError("an upgrade");
+                                }
+                            } catch (IOException | InterruptedException _) {
+                                // The reader closed the watch.
+                            }
+                        });
         thread.start();
     }
 

@@ -66,13 +66,12 @@ public final class Placeholders {
 
     private static JsonNode byManager(JsonNode owners) {
         var sorted = new TreeMap<String, JsonNode>();
-        owners.forEach(
-                one ->
-                        sorted.put(
-                                one.path("manager").asString("")
-                                        + one.path("subresource").asString("")
-                                        + one.path("operation").asString(""),
-                                one));
+        owners.forEach(one ->
+                sorted.put(
+                        one.path("manager").asString("")
+                                + one.path("subresource").asString("")
+                                + one.path("operation").asString(""),
+                        one));
         return JsonNodeFactory.instance.arrayNode().addAll(sorted.values());
     }
 

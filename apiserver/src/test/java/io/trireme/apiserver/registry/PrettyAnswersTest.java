@@ -28,7 +28,8 @@ final class PrettyAnswersTest {
                         "POST",
                         MAPS + "?fieldManager=test",
                         """
-                        {"metadata":{"name":"a"},"data":{"k":"<v>"}}""");
+                        {"metadata":{"name":"a"},"data":{"k":"<v>"}}\
+                        """);
         assertEquals(201, created.status(), created.body());
     }
 
@@ -76,7 +77,8 @@ final class PrettyAnswersTest {
                   "data": {
                     "k": "\\u003cv\\u003e"
                   }
-                }"""
+                }\
+                """
                         .replace("UID", object.text("/metadata/uid"))
                         .replace("VERSION", object.text("/metadata/resourceVersion")),
                 get(MAPS + "/a", CURL));
@@ -94,7 +96,8 @@ final class PrettyAnswersTest {
                     "resourceVersion": "VERSION"
                   },
                   "items": []
-                }"""
+                }\
+                """
                         .replace(
                                 "VERSION",
                                 none.replaceAll("(?s).*\"resourceVersion\": \"(\\d+)\".*", "$1")),

@@ -48,7 +48,8 @@ final class PriorityAndFairnessIT {
                 """
                 {"metadata": {"name": "everybody"},
                  "roleRef": {"kind": "ClusterRole", "name": "cluster-admin"},
-                 "subjects": [{"kind": "Group", "name": "system:authenticated"}]}""");
+                 "subjects": [{"kind": "Group", "name": "system:authenticated"}]}\
+                """);
         await().until(() -> call(account("quiet"), "GET", MAPS, "").status() == 200);
     }
 
@@ -105,28 +106,25 @@ final class PriorityAndFairnessIT {
                 {"metadata": {"name": "carol"}, "spec": {
                   "priorityLevelConfiguration": {"name": "own"},
                   "rules": [{"subjects": [{"kind": "User", "user": {"name": "carol"}}],
-                    "nonResourceRules": [{"verbs": ["*"], "nonResourceURLs": ["*"]}]}]}}""");
+                    "nonResourceRules": [{"verbs": ["*"], "nonResourceURLs": ["*"]}]}]}}\
+                """);
         await().until(() -> dangling().equals("True"));
         live.create(
                 FLOW + "prioritylevelconfigurations",
                 """
                 {"metadata": {"name": "own"}, "spec": {"type": "Limited", "limited": {
-                  "nominalConcurrencyShares": 1, "limitResponse": {"type": "Reject"}}}}""");
+                  "nominalConcurrencyShares": 1, "limitResponse": {"type": "Reject"}}}}\
+                """);
         await().until(() -> dangling().equals("False"));
 
         var carol = User.of("carol", User.AUTHENTICATED);
         String schema = object("flowschemas/carol").at("/metadata/uid").asString();
         String level = object("prioritylevelconfigurations/own").at("/metadata/uid").asString();
-        await().untilAsserted(
-                        () -> {
-                            var headers = call(carol, "GET", "/version", "").headers();
-                            assertEquals(
-                                    schema,
-                                    headers.first("X-Kubernetes-PF-FlowSchema-UID").orElse(""));
-                            assertEquals(
-                                    level,
-                                    headers.first("X-Kubernetes-PF-PriorityLevel-UID").orElse(""));
-                        });
+        await().untilAsserted(() -> {
+            var headers = call(carol, "GET", "/version", "").headers();
+            assertEquals(schema, headers.first("X-Kubernetes-PF-FlowSchema-UID").orElse(""));
+            assertEquals(level, headers.first("X-Kubernetes-PF-PriorityLevel-UID").orElse(""));
+        });
         assertEquals(1, metric("nominal_limit_seats", "priority_level=\"own\""));
     }
 
@@ -143,12 +141,8 @@ final class PriorityAndFairnessIT {
                             threads.submit(() -> call(account("noisy"), "POST", MAPS, GENERATED)));
                 }
                 await().until(() -> writes.stream().anyMatch(Future::isDone));
-                await().until(
-                                () ->
-                                        metric(
-                                                        "current_limit_seats",
-                                                        "priority_level=\"workload-low\"")
-                                                > 13);
+                await().until(() ->
+                        metric("current_limit_seats", "priority_level=\"workload-low\"") > 13);
 
                 var controllers = User.of(User.CONTROLLER_MANAGER_NAME, User.AUTHENTICATED);
                 var node = User.of("system:node:a", User.NODES, User.AUTHENTICATED);
@@ -197,10 +191,9 @@ final class PriorityAndFairnessIT {
                              "resources": ["configmaps"]}]}]}
                 """
                         .formatted(webhook.byUrl("/")));
-        await().until(
-                        () -> {
-                            call(ADMIN, "POST", MAPS + "?dryRun=All", GENERATED);
-                            return !webhook.reviews.isEmpty();
-                        });
+        await().until(() -> {
+            call(ADMIN, "POST", MAPS + "?dryRun=All", GENERATED);
+            return !webhook.reviews.isEmpty();
+        });
     }
 }

@@ -107,16 +107,15 @@ final class ProtobufAnswersTest {
                         }
                         var entries =
                                 found.entries().stream()
-                                        .map(
-                                                entry ->
-                                                        entry.key().equals(key)
-                                                                ? new KeyValue(
-                                                                        key,
-                                                                        plain,
-                                                                        entry.created(),
-                                                                        entry.modified(),
-                                                                        entry.version())
-                                                                : entry)
+                                        .map(entry ->
+                                                entry.key().equals(key)
+                                                        ? new KeyValue(
+                                                                key,
+                                                                plain,
+                                                                entry.created(),
+                                                                entry.modified(),
+                                                                entry.version())
+                                                        : entry)
                                         .toList();
                         return new RangeOutcome.Found(
                                 entries,
@@ -229,10 +228,8 @@ final class ProtobufAnswersTest {
             int bookmarkAndThree = json.await(4).size();
             Awaitility.await()
                     .atMost(Duration.ofSeconds(10))
-                    .until(
-                            () ->
-                                    events(one) >= bookmarkAndThree
-                                            && events(two) >= bookmarkAndThree);
+                    .until(() ->
+                            events(one) >= bookmarkAndThree && events(two) >= bookmarkAndThree);
 
             assertEquals(PROTOBUF + ";stream=watch", one.headers.first("Content-Type").orElse(""));
             assertArrayEquals(one.bytes(), two.bytes());

@@ -40,11 +40,8 @@ final class ProxyTest {
         pod = FakeUpstream.plain(this::echo);
         var allowed =
                 AllowedDestinations.loopback()
-                        .translating(
-                                address ->
-                                        address.equals(POD)
-                                                ? InetAddress.getLoopbackAddress()
-                                                : address);
+                        .translating(address ->
+                                address.equals(POD) ? InetAddress.getLoopbackAddress() : address);
         var config =
                 RegistryConfig.defaults()
                         .withUpstream(

@@ -18,7 +18,8 @@ final class QuorumLossTest {
     private static final String MAPS = "/api/v1/namespaces/default/configmaps";
     private static final String MAP =
             """
-            {"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a"}}""";
+            {"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a"}}\
+            """;
 
     private final QuorumStore store = new QuorumStore(new InMemoryStore());
     private final TestRegistry registry = TestRegistry.over(store);

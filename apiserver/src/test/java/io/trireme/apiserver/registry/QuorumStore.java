@@ -119,16 +119,15 @@ final class QuorumStore extends ForwardingStore {
     /** From now on a watch that begins earlier is over at once; any other brings nothing. */
     void watchOnlyFrom(Revision first) {
         replacement =
-                Optional.of(
-                        from ->
-                                from.isAfter(first) || from.equals(first)
-                                        ? new StalledWatch()
-                                        : new StalledWatch() {
-                                            @Override
-                                            public Signal poll(Duration limit) {
-                                                return new Compacted(first);
-                                            }
-                                        });
+                Optional.of(from ->
+                        from.isAfter(first) || from.equals(first)
+                                ? new StalledWatch()
+                                : new StalledWatch() {
+                                    @Override
+                                    public Signal poll(Duration limit) {
+                                        return new Compacted(first);
+                                    }
+                                });
     }
 
     void awaitStalledWatch() throws InterruptedException {

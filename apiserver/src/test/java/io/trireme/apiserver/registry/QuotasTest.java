@@ -178,7 +178,8 @@ final class QuotasTest {
                         NAMESPACE + "/persistentvolumeclaims",
                         """
                         {"metadata":{"name":"%s"},"spec":{"accessModes":["ReadWriteOnce"],
-                        "storageClassName":"%s","resources":{"requests":{"storage":"%s"}}}}"""
+                        "storageClassName":"%s","resources":{"requests":{"storage":"%s"}}}}\
+                        """
                                 .formatted(name, storageClass, size));
     }
 

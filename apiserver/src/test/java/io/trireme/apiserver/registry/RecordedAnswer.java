@@ -154,10 +154,8 @@ final class RecordedAnswer {
         return recorded.contains("pod updates may not change fields")
                 ? SPEC_LINE
                         .matcher(recorded)
-                        .replaceAll(
-                                line ->
-                                        line.group(1)
-                                                + (Integer.parseInt(line.group(2)) - UNSHOWN_LINES))
+                        .replaceAll(line ->
+                                line.group(1) + (Integer.parseInt(line.group(2)) - UNSHOWN_LINES))
                 : recorded;
     }
 

@@ -66,16 +66,15 @@ final class RegistryConcurrencyTest {
             }
             var tasks =
                     IntStream.range(0, writes)
-                            .<Callable<Integer>>mapToObj(
-                                    i ->
-                                            () ->
-                                                    registry.call(
-                                                                    "POST",
-                                                                    MAPS,
-                                                                    "{\"metadata\":{\"name\":\"w"
-                                                                            + i
-                                                                            + "\"}}")
-                                                            .status())
+                            .<Callable<Integer>>mapToObj(i ->
+                                    () ->
+                                            registry.call(
+                                                            "POST",
+                                                            MAPS,
+                                                            "{\"metadata\":{\"name\":\"w"
+                                                                    + i
+                                                                    + "\"}}")
+                                                    .status())
                             .toList();
             for (var done : threads.invokeAll(tasks)) {
                 assertEquals(201, done.get());
@@ -84,11 +83,10 @@ final class RegistryConcurrencyTest {
             for (var watch : watches) {
                 var revisions =
                         watch.await(writes).stream()
-                                .map(
-                                        event ->
-                                                Long.parseLong(
-                                                        event.at("/object/metadata/resourceVersion")
-                                                                .asString()))
+                                .map(event ->
+                                        Long.parseLong(
+                                                event.at("/object/metadata/resourceVersion")
+                                                        .asString()))
                                 .toList();
                 assertEquals(new ArrayList<>(new TreeSet<>(revisions)), revisions);
                 assertEquals(writes, revisions.size());
@@ -112,16 +110,11 @@ final class RegistryConcurrencyTest {
                         "{\"metadata\":{\"name\":\"s"
                                 + i
                                 + "\"},\"spec\":{\"ports\":[{\"port\":80}],\"type\":\"NodePort\"}}";
-                tasks.add(
-                        () -> {
-                            var made =
-                                    server.call(
-                                            "POST", "/api/v1/namespaces/default/services", body);
-                            assertEquals(201, made.status(), made.body());
-                            return made.text("/spec/clusterIP")
-                                    + " "
-                                    + made.text("/spec/ports/0/nodePort");
-                        });
+                tasks.add(() -> {
+                    var made = server.call("POST", "/api/v1/namespaces/default/services", body);
+                    assertEquals(201, made.status(), made.body());
+                    return made.text("/spec/clusterIP") + " " + made.text("/spec/ports/0/nodePort");
+                });
             }
             var addresses = new TreeSet<String>();
             var ports = new TreeSet<String>();

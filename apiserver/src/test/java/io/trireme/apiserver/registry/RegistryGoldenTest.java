@@ -36,10 +36,8 @@ final class RegistryGoldenTest {
     List<DynamicTest> repliesAreAsRecorded() throws IOException {
         try (Stream<Path> files = Files.list(FILES)) {
             return files.sorted()
-                    .map(
-                            file ->
-                                    DynamicTest.dynamicTest(
-                                            file.getFileName().toString(), () -> run(file)))
+                    .map(file ->
+                            DynamicTest.dynamicTest(file.getFileName().toString(), () -> run(file)))
                     .toList();
         }
     }
@@ -112,12 +110,8 @@ final class RegistryGoldenTest {
                 .skip(1)
                 .flatMap(pointer -> select(body, pointer))
                 .filter(value -> !value.isMissingNode())
-                .map(
-                        value ->
-                                " "
-                                        + (value.isString()
-                                                ? value.asString().replace("\n", "\\n")
-                                                : value))
+                .map(value ->
+                        " " + (value.isString() ? value.asString().replace("\n", "\\n") : value))
                 .collect(Collectors.joining());
     }
 

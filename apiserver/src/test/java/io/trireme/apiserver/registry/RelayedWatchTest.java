@@ -59,11 +59,10 @@ final class RelayedWatchTest {
             var reply = registry.handle(TestRegistry.request("GET", path, headers, ""));
             var writer = assertInstanceOf(ApiReply.Streaming.class, reply).writer();
             ended =
-                    new FutureTask<>(
-                            () -> {
-                                writer.writeTo(this);
-                                return true;
-                            });
+                    new FutureTask<>(() -> {
+                        writer.writeTo(this);
+                        return true;
+                    });
             watches.add(this);
             Thread.ofVirtual().name("stepped-watch").start(ended);
             awaitRelay();
@@ -127,11 +126,8 @@ final class RelayedWatchTest {
 
     private static List<String> namesIn(List<String> lines) {
         return lines.stream()
-                .map(
-                        line ->
-                                Json.parse(line.getBytes(UTF_8))
-                                        .at("/object/metadata/name")
-                                        .asString(""))
+                .map(line ->
+                        Json.parse(line.getBytes(UTF_8)).at("/object/metadata/name").asString(""))
                 .toList();
     }
 

@@ -19,15 +19,18 @@ final class ResourceClaimsTest {
     private static final String ALLOCATION =
             """
             "allocation":{"devices":{"results":[{"request":"r","driver":"d.io","pool":"p","device":"a"}]},
-            "nodeSelector":{"nodeSelectorTerms":[{"matchFields":[{"key":"metadata.name","operator":"In","values":["n1"]}]}]}}""";
+            "nodeSelector":{"nodeSelectorTerms":[{"matchFields":[{"key":"metadata.name","operator":"In","values":["n1"]}]}]}}\
+            """;
     private static final Map<String, String> CHANGES =
             Map.of(
                     "report",
                     """
-            "devices":[{"driver":"d.io","pool":"p","device":"a"}]""",
+                    "devices":[{"driver":"d.io","pool":"p","device":"a"}]\
+                    """,
                     "reserve",
                     """
-            "reservedFor":[{"resource":"pods","name":"p","uid":"u"}]""",
+                    "reservedFor":[{"resource":"pods","name":"p","uid":"u"}]\
+                    """,
                     "deallocate",
                     "\"allocation\":null");
 
@@ -71,7 +74,8 @@ final class ResourceClaimsTest {
                     """
                     {"metadata":{"name":"r"},"rules":[
                     {"verbs":["patch"],"apiGroups":["*"],"resources":["resourceclaims/status"]},
-                    {"verbs":["%s"],"apiGroups":["*"],"resources":["resourceclaims/%s"],"resourceNames":[%s]}]}"""
+                    {"verbs":["%s"],"apiGroups":["*"],"resources":["resourceclaims/%s"],"resourceNames":[%s]}]}\
+                    """
                             .formatted(
                                     verb, subresource, driver.isEmpty() ? "" : '"' + driver + '"'));
             registry.call(
@@ -79,7 +83,8 @@ final class ResourceClaimsTest {
                     RBAC + "/clusterrolebindings",
                     """
                     {"metadata":{"name":"b"},"subjects":[{"kind":"User","name":"%s"}],
-                    "roleRef":{"kind":"ClusterRole","name":"r"}}"""
+                    "roleRef":{"kind":"ClusterRole","name":"r"}}\
+                    """
                             .formatted(ACCOUNT));
             // A list waits for the caches, on which decisions are made.
             assertEquals(200, registry.get(RBAC + "/clusterrolebindings").status());
@@ -133,8 +138,9 @@ final class ResourceClaimsTest {
 
     private static String claim(String expression) {
         return """
-                {"metadata":{"name":"c"},"spec":{"devices":{"requests":[{"name":"r",
-                "exactly":{"deviceClassName":"gpu","selectors":[{"cel":{"expression":"%s"}}]}}]}}}"""
+        {"metadata":{"name":"c"},"spec":{"devices":{"requests":[{"name":"r",
+        "exactly":{"deviceClassName":"gpu","selectors":[{"cel":{"expression":"%s"}}]}}]}}}\
+        """
                 .formatted(expression);
     }
 }

@@ -23,7 +23,8 @@ final class RetiredGrantsTest {
         String binding =
                 """
                 {"metadata":{"name":"%s","annotations":{"rbac.authorization.kubernetes.io/autoupdate":"%s"}},
-                 "roleRef":{"apiGroup":"rbac.authorization.k8s.io","kind":"ClusterRole","name":"system:node"}}"""
+                 "roleRef":{"apiGroup":"rbac.authorization.k8s.io","kind":"ClusterRole","name":"system:node"}}\
+                """
                         .formatted(name, autoUpdate);
         assertEquals(201, server.call("POST", BINDINGS, binding).status());
     }

@@ -26,7 +26,8 @@ final class RoleEscalationTest {
 
     private static String rule(String verbs, String group, String resources) {
         return """
-               {"verbs":["%s"],"apiGroups":["%s"],"resources":["%s"]}"""
+        {"verbs":["%s"],"apiGroups":["%s"],"resources":["%s"]}\
+        """
                 .formatted(
                         String.join("\",\"", verbs.split(" ", -1)),
                         group,
@@ -35,14 +36,16 @@ final class RoleEscalationTest {
 
     private static String role(String name, String rules) {
         return """
-               {"metadata":{"name":"%s"},"rules":[%s]}"""
+        {"metadata":{"name":"%s"},"rules":[%s]}\
+        """
                 .formatted(name, rules);
     }
 
     private static String binding(String name, String kind, String role) {
         return """
-               {"metadata":{"name":"%s"},"subjects":[{"kind":"User","name":"alice"}],
-                "roleRef":{"apiGroup":"rbac.authorization.k8s.io","kind":"%s","name":"%s"}}"""
+        {"metadata":{"name":"%s"},"subjects":[{"kind":"User","name":"alice"}],
+         "roleRef":{"apiGroup":"rbac.authorization.k8s.io","kind":"%s","name":"%s"}}\
+        """
                 .formatted(name, kind, role);
     }
 
@@ -134,7 +137,8 @@ final class RoleEscalationTest {
         String applied =
                 """
                 {"apiVersion":"rbac.authorization.k8s.io/v1","kind":"Role",
-                 "metadata":{"name":"x"},"rules":[%s]}"""
+                 "metadata":{"name":"x"},"rules":[%s]}\
+                """
                         .formatted(wanted);
         assertRefused(
                 "roles",
@@ -156,7 +160,8 @@ final class RoleEscalationTest {
                         "application/apply-patch+yaml",
                         """
                         {"apiVersion":"rbac.authorization.k8s.io/v1","kind":"Role",
-                         "metadata":{"name":"x"},"rules":[%s]}"""
+                         "metadata":{"name":"x"},"rules":[%s]}\
+                        """
                                 .formatted(DELETE_PODS));
         assertEquals(403, answer.status(), answer.body());
         assertEquals(404, registry.get(ROLES + "/x").status());
@@ -179,7 +184,8 @@ final class RoleEscalationTest {
         created(
                 CLUSTER_ROLES,
                 """
-                {"metadata":{"name":"x","finalizers":["a.b/c"]},"rules":[%s]}"""
+                {"metadata":{"name":"x","finalizers":["a.b/c"]},"rules":[%s]}\
+                """
                         .formatted(DELETE_PODS));
         var answer =
                 alice(
@@ -205,7 +211,8 @@ final class RoleEscalationTest {
         String aggregating =
                 """
                 {"metadata":{"name":"x"},"rules":[],"aggregationRule":{"clusterRoleSelectors":[
-                 {"matchLabels":{"a":"b"}}]}}""";
+                 {"matchLabels":{"a":"b"}}]}}\
+                """;
         String why = "must have cluster-admin privileges to use the aggregationRule";
         assertRefused("clusterroles", why, alice("POST", CLUSTER_ROLES, aggregating));
         created(CLUSTER_ROLES, aggregating);
@@ -261,7 +268,8 @@ final class RoleEscalationTest {
                 """
                 {"metadata":{"name":"binder"},"rules":[{"verbs":["bind"],
                  "apiGroups":["rbac.authorization.k8s.io"],"resources":["clusterroles"],
-                 "resourceNames":["deleter"]}]}""");
+                 "resourceNames":["deleter"]}]}\
+                """);
         created(CLUSTER_BINDINGS, binding("alice-binds", "ClusterRole", "binder"));
         created(CLUSTER_ROLES, role("other", DELETE_PODS));
         assertEquals(403, alice("POST", BINDINGS, binding("y", "ClusterRole", "other")).status());
@@ -275,11 +283,13 @@ final class RoleEscalationTest {
                 CLUSTER_ROLES,
                 """
                 {"metadata":{"name":"sum"},"rules":[],"aggregationRule":{"clusterRoleSelectors":[
-                 {"matchLabels":{"to":"sum"}}]}}""");
+                 {"matchLabels":{"to":"sum"}}]}}\
+                """);
         created(
                 CLUSTER_ROLES,
                 """
-                {"metadata":{"name":"part","labels":{"to":"sum"}},"rules":[%s]}"""
+                {"metadata":{"name":"part","labels":{"to":"sum"}},"rules":[%s]}\
+                """
                         .formatted(DELETE_PODS));
         assertEquals(403, alice("POST", BINDINGS, binding("x", "ClusterRole", "sum")).status());
     }

@@ -130,7 +130,8 @@ final class ServiceAllocationTest {
         assertEquals(422, create(server, "full", "").status());
         String kubeDns =
                 """
-                {"metadata":{"name":"kube-dns"},"spec":{"ports":[{"port":53}],"clusterIP":"10.0.0.10"}}""";
+                {"metadata":{"name":"kube-dns"},"spec":{"ports":[{"port":53}],"clusterIP":"10.0.0.10"}}\
+                """;
         assertEquals(
                 201,
                 server.call("POST", "/api/v1/namespaces/kube-system/services", kubeDns).status());
@@ -192,7 +193,8 @@ final class ServiceAllocationTest {
         String reserved =
                 """
                 {"metadata":{"name":"10.0.0.9"},"spec":{"parentRef":
-                {"group":"gateway.example.com","resource":"gateways","name":"g"}}}""";
+                {"group":"gateway.example.com","resource":"gateways","name":"g"}}}\
+                """;
         assertEquals(201, server.call("POST", ADDRESSES, reserved).status());
         var refused = create(server, "s", ",\"clusterIP\":\"10.0.0.9\"");
         assertEquals(422, refused.status());
@@ -202,11 +204,10 @@ final class ServiceAllocationTest {
     private static void awaitReady(TestRegistry server, String cidr) {
         Awaitility.await()
                 .atMost(LIMIT)
-                .until(
-                        () ->
-                                server.get(CIDRS + "/" + cidr)
-                                        .text("/status/conditions/0/status")
-                                        .equals("True"));
+                .until(() ->
+                        server.get(CIDRS + "/" + cidr)
+                                .text("/status/conditions/0/status")
+                                .equals("True"));
         // Known to this server's cache, too.
         Awaitility.await()
                 .atMost(LIMIT)
@@ -386,7 +387,8 @@ final class ServiceAllocationTest {
         String strange =
                 """
                 {"metadata":{"name":"10.0.0.50"},"spec":{"parentRef":
-                {"resource":"services","namespace":"default","name":"gone"}}}""";
+                {"resource":"services","namespace":"default","name":"gone"}}}\
+                """;
         assertEquals(201, first.call("POST", ADDRESSES, strange).status());
 
         // The first round of a server looks at everything.

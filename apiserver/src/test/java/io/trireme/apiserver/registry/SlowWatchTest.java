@@ -80,11 +80,10 @@ final class SlowWatchTest {
                 registry.handle(TestRegistry.request("GET", WATCH + from, HttpHeaders.EMPTY, ""));
         var writer = assertInstanceOf(ApiReply.Streaming.class, reply).writer();
         var ended =
-                new FutureTask<>(
-                        () -> {
-                            writer.writeTo(sink);
-                            return true;
-                        });
+                new FutureTask<>(() -> {
+                    writer.writeTo(sink);
+                    return true;
+                });
         Thread.ofVirtual().name("slow-watch").start(ended);
         return ended;
     }
@@ -111,11 +110,10 @@ final class SlowWatchTest {
                 sink.taken
                         .text()
                         .lines()
-                        .map(
-                                line ->
-                                        Json.parse(line.getBytes(UTF_8))
-                                                .at("/object/metadata/resourceVersion")
-                                                .asString());
+                        .map(line ->
+                                Json.parse(line.getBytes(UTF_8))
+                                        .at("/object/metadata/resourceVersion")
+                                        .asString());
         assertEquals(List.of(last), seen.toList());
         try (var resumed = registry.watch(WATCH + last)) {
             assertEquals(410, resumed.await(1).getFirst().at("/object/code").asInt());

@@ -41,7 +41,8 @@ final class TokenRequestTest {
         String pod =
                 """
                 {"metadata":{"name":"p"},"spec":{"serviceAccountName":"a","nodeName":"gone",
-                "containers":[{"name":"c","image":"i"}]}}""";
+                "containers":[{"name":"c","image":"i"}]}}\
+                """;
         assertEquals(201, one.call("POST", PODS, pod).status());
     }
 
@@ -176,7 +177,8 @@ final class TokenRequestTest {
         String secret =
                 """
                 {"metadata":{"name":"a-token","annotations":{"kubernetes.io/service-account.name":"a"}},
-                "type":"kubernetes.io/service-account-token","data":{"token":"%s"}}"""
+                "type":"kubernetes.io/service-account-token","data":{"token":"%s"}}\
+                """
                         .formatted(Base64.getEncoder().encodeToString(token.getBytes(US_ASCII)));
         String secrets = "/api/v1/namespaces/default/secrets";
         assertEquals(201, one.call("POST", secrets, secret).status());
@@ -197,7 +199,8 @@ final class TokenRequestTest {
                 {"metadata":{"name":"bootstrap-token-abcdef"},"type":"bootstrap.kubernetes.io/token",
                 "stringData":{"token-id":"abcdef","token-secret":"0123456789abcdef",
                 "usage-bootstrap-authentication":"true",
-                "auth-extra-groups":"system:bootstrappers:kubeadm:default-node-token"}}""";
+                "auth-extra-groups":"system:bootstrappers:kubeadm:default-node-token"}}\
+                """;
         assertEquals(
                 201, one.call("POST", "/api/v1/namespaces/kube-system/secrets", secret).status());
         other.catchUp();
@@ -269,13 +272,15 @@ final class TokenRequestTest {
         String pod =
                 """
                 {"metadata":{"name":"%s"},"spec":{"serviceAccountName":"a","nodeName":"%1$s",
-                "containers":[{"name":"c","image":"i"}]}}"""
+                "containers":[{"name":"c","image":"i"}]}}\
+                """
                         .formatted(name);
         assertEquals(201, one.call("POST", PODS, pod).status());
         String binding =
                 """
                 {"metadata":{"name":"%s"},"roleRef":{"kind":"ClusterRole","name":"cluster-admin"},
-                "subjects":[{"kind":"ServiceAccount","namespace":"default","name":"a"}]}"""
+                "subjects":[{"kind":"ServiceAccount","namespace":"default","name":"a"}]}\
+                """
                         .formatted(name);
         assertEquals(
                 201,

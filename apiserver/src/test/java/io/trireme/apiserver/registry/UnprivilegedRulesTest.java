@@ -25,7 +25,8 @@ final class UnprivilegedRulesTest {
                             """
                             {"metadata":{"name":"ox"},"spec":{"hostNetwork":true,
                              "containers":[{"name":"c","image":"i","securityContext":
-                              {"privileged":true,"windowsOptions":{"hostProcess":true}}}]}}""");
+                              {"privileged":true,"windowsOptions":{"hostProcess":true}}}]}}\
+                            """);
 
             assertEquals(
                     List.of(

@@ -51,13 +51,12 @@ final class UnshownSteps {
             case "with-controllers 3.2" ->
                     Awaitility.await()
                             .atMost(Duration.ofMinutes(1))
-                            .until(
-                                    () ->
-                                            registry.get(
-                                                                    CONFIG_MAPS.formatted("t-kcm2")
-                                                                            + "/kube-root-ca.crt")
-                                                            .status()
-                                                    == 200);
+                            .until(() ->
+                                    registry.get(
+                                                            CONFIG_MAPS.formatted("t-kcm2")
+                                                                    + "/kube-root-ca.crt")
+                                                    .status()
+                                            == 200);
             case "with-controllers 4.1" -> createOwners(registry, "tba");
             case "with-controllers 5.1" -> createOwners(registry, "tfo");
             case "with-controllers 6.1" -> createOwners(registry, "tor");

@@ -53,7 +53,8 @@ final class WatchTest {
                     {"metadata":{"name":"things.example.org"},"spec":{"group":"example.org",
                     "scope":"Cluster","names":{"plural":"things","kind":"Thing"},
                     "versions":[{"name":"v1","served":true,"storage":true,
-                    "schema":{"openAPIV3Schema":{"type":"object"}}}]}}""");
+                    "schema":{"openAPIV3Schema":{"type":"object"}}}]}}\
+                    """);
             before.catchUp();
             String from =
                     before.call("POST", things, thing.formatted("a"))
@@ -295,7 +296,8 @@ final class WatchTest {
             String maps = "/api/v1/namespaces/default/configmaps";
             String map =
                     """
-                    {"metadata":{"name":"a"}}""";
+                    {"metadata":{"name":"a"}}\
+                    """;
             assertEquals(201, registry.call("POST", maps, map).status());
             assertEquals(1, registry.get(maps).json().path("items").size());
             store.breakWatch();

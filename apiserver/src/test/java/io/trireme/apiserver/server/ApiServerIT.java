@@ -98,12 +98,14 @@ final class ApiServerIT {
                 "roles",
                 """
                 {"metadata":{"name":"reader","namespace":"a"},
-                 "rules":[{"apiGroups":[""],"resources":["pods"],"verbs":["list"]}]}""");
+                 "rules":[{"apiGroups":[""],"resources":["pods"],"verbs":["list"]}]}\
+                """);
         fixture.objects.put(
                 "rolebindings",
                 """
                 {"metadata":{"name":"devs","namespace":"a"},"subjects":[{"kind":"Group","name":"dev"}],
-                 "roleRef":{"kind":"Role","name":"reader"}}""");
+                 "roleRef":{"kind":"Role","name":"reader"}}\
+                """);
         assertEquals("pods", get("/api/v1/namespaces/a/pods", "alice-token").body());
         assertEquals(403, get("/api/v1/namespaces/b/pods", "alice-token").statusCode());
         assertEquals(403, get("/api/v1/namespaces/a/pods", "bob-token").statusCode());
@@ -239,7 +241,8 @@ final class ApiServerIT {
                         .POST(
                                 BodyPublishers.ofString(
                                         """
-                                        {"spec":{"nonResourceAttributes":{"path":"/version","verb":"get"}}}"""));
+                                        {"spec":{"nonResourceAttributes":{"path":"/version","verb":"get"}}}\
+                                        """));
         var status = json(fixture.send(client, may)).path("status");
         assertEquals(true, status.path("allowed").asBoolean());
         assertTrue(

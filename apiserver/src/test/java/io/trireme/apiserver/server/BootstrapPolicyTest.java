@@ -61,12 +61,11 @@ final class BootstrapPolicyTest {
         ours.keySet().removeIf(name -> name.contains(" trireme:"));
         assertEquals(recorded.keySet(), ours.keySet());
         var differing = new TreeSet<String>();
-        recorded.forEach(
-                (name, object) -> {
-                    if (!object.equals(ours.get(name))) {
-                        differing.add(name);
-                    }
-                });
+        recorded.forEach((name, object) -> {
+            if (!object.equals(ours.get(name))) {
+                differing.add(name);
+            }
+        });
         assertEquals(Set.of(PATCHED), differing);
     }
 
@@ -116,7 +115,8 @@ final class BootstrapPolicyTest {
                 json(
                         """
                         {"metadata":{"annotations":{
-                         "rbac.authorization.kubernetes.io/autoupdate":"false"}},"rules":null}""");
+                         "rbac.authorization.kubernetes.io/autoupdate":"false"}},"rules":null}\
+                        """);
         var wanted = json("{\"rules\":[{\"verbs\":[\"get\"]}]}");
         assertTrue(BootstrapPolicy.reconciled(stored, wanted).isEmpty());
     }

@@ -29,10 +29,9 @@ public final class BootstrapRoles {
             bootstrap.start();
             Awaitility.await()
                     .atMost(Duration.ofMinutes(2))
-                    .until(
-                            () ->
-                                    bootstrap.readiness().checks().values().stream()
-                                            .allMatch(String::isEmpty));
+                    .until(() ->
+                            bootstrap.readiness().checks().values().stream()
+                                    .allMatch(String::isEmpty));
             return bootstrap.readiness().checks();
         }
     }

@@ -44,9 +44,8 @@ final class BootstrapTokensTest {
         stored.put("namespace", "kube-system").put("name", "bootstrap-token-abcdef");
         metadata.forEach(stored::put);
         var data = secret.putObject("data");
-        fields.forEach(
-                (name, text) ->
-                        data.put(name, Base64.getEncoder().encodeToString(text.getBytes(UTF_8))));
+        fields.forEach((name, text) ->
+                data.put(name, Base64.getEncoder().encodeToString(text.getBytes(UTF_8))));
         objects.put(new GroupResource("", "secrets"), secret.toString());
     }
 

@@ -105,10 +105,10 @@ class KubeconfigWebhookTest {
             delimiter = '|',
             textBlock =
                     """
-        {exec: {command: x}}    | exec is not supported in a webhook's kubeconfig
-        {client-key-data: AAAA} | client-certificate and client-key must be set together
-        {tokenFile: /no/such}   | /no/such does not exist
-        """,
+                    {exec: {command: x}}    | exec is not supported in a webhook's kubeconfig
+                    {client-key-data: AAAA} | client-certificate and client-key must be set together
+                    {tokenFile: /no/such}   | /no/such does not exist
+                    """,
             quoteCharacter = '"')
     void unusableKubeconfigIsRejected(String user, String message) {
         assertEquals(message, assertThrows(IOException.class, () -> webhook(user)).getMessage());

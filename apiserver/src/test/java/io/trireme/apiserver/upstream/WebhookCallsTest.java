@@ -67,22 +67,21 @@ final class WebhookCallsTest {
     /** Answers one request with these bytes; keeps silent then, or ends. */
     private void serve(String answer, boolean end) {
         Thread.ofVirtual()
-                .start(
-                        () -> {
-                            try (var socket = listening.accept()) {
-                                var in = new BufferedInputStream(socket.getInputStream());
-                                asked = request(in);
-                                socket.getOutputStream().write(answer.getBytes(UTF_8));
-                                socket.getOutputStream().flush();
-                                if (!end) {
-                                    in.read();
-                                }
-                            } catch (SocketException e) {
-                                // The caller left, or the test is over.
-                            } catch (IOException e) {
-                                // As above: TLS tells it in other ways.
-                            }
-                        });
+                .start(() -> {
+                    try (var socket = listening.accept()) {
+                        var in = new BufferedInputStream(socket.getInputStream());
+                        asked = request(in);
+                        socket.getOutputStream().write(answer.getBytes(UTF_8));
+                        socket.getOutputStream().flush();
+                        if (!end) {
+                            in.read();
+                        }
+                    } catch (SocketException e) {
+                        // The caller left, or the test is over.
+                    } catch (IOException e) {
+                        // As above: TLS tells it in other ways.
+                    }
+                });
     }
 
     private static String request(InputStream in) throws IOException {

@@ -101,10 +101,8 @@ public final class AgainstBuild {
         }
         System.out.println("One build has no AOT cache, so both run without.");
         String name = "TRIREME_JAVA_OPTIONS";
-        return scripts.map(
-                script ->
-                        script.with(
-                                name, "-XX:AOTMode=off " + System.getenv().getOrDefault(name, "")));
+        return scripts.map(script ->
+                script.with(name, "-XX:AOTMode=off " + System.getenv().getOrDefault(name, "")));
     }
 
     private void run(int run, Pair<TriremeScript> scripts)

@@ -80,9 +80,8 @@ final class MeasuredBuild implements AutoCloseable {
                         Cost.ALLOCATED,
                         allocated);
         var costs = new EnumMap<>(reading);
-        costs.replaceAll(
-                (cost, total) ->
-                        (total - lastReading.getOrDefault(cost, 0.0)) / slices.operations());
+        costs.replaceAll((cost, total) ->
+                (total - lastReading.getOrDefault(cost, 0.0)) / slices.operations());
         lastReading.putAll(reading);
         return costs;
     }

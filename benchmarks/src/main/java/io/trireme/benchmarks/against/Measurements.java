@@ -31,13 +31,10 @@ final class Measurements {
     List<String> worse() {
         return lines.keySet().stream()
                 .filter(line -> ratio(line).isWorse(line.cost.tolerance))
-                .map(
-                        line ->
-                                "%s (%s): %s"
-                                        .formatted(
-                                                line.row.title(),
-                                                line.cost.title,
-                                                ratio(line).describe()))
+                .map(line ->
+                        "%s (%s): %s"
+                                .formatted(
+                                        line.row.title(), line.cost.title, ratio(line).describe()))
                 .toList();
     }
 
@@ -49,11 +46,8 @@ final class Measurements {
     String progress(Scenario row) {
         return lines.keySet().stream()
                 .filter(line -> line.row == row)
-                .map(
-                        line ->
-                                line.cost.name().toLowerCase(Locale.ROOT)
-                                        + " "
-                                        + ratio(line).describe())
+                .map(line ->
+                        line.cost.name().toLowerCase(Locale.ROOT) + " " + ratio(line).describe())
                 .collect(Collectors.joining(", ", row.title() + ": ", ""));
     }
 

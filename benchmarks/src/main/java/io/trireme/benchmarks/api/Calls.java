@@ -55,8 +55,9 @@ public final class Calls {
                 new BodyTemplate(
                         connections.protocol(),
                         """
-    {"apiVersion":"v1","kind":"ConfigMap",
-     "metadata":{"name":"made-%s"},"data":{"value":"%s"}}"""
+                        {"apiVersion":"v1","kind":"ConfigMap",
+                         "metadata":{"name":"made-%s"},"data":{"value":"%s"}}\
+                        """
                                 .formatted(BodyTemplate.NUMBER, "x".repeat(256)));
         return (client, end) ->
                 connections.post(

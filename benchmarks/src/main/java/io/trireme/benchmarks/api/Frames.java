@@ -41,11 +41,10 @@ final class Frames implements WatchEvents {
                         Envelope.open(
                                 ByteBufUtil.getBytes(last, start, last.writerIndex() - start)))
                 .filter(envelope -> envelope.kind().equals("ConfigMap"))
-                .map(
-                        envelope ->
-                                ObjectMessage.require("io.k8s.api.core.v1.ConfigMap")
-                                        .read(envelope.content())
-                                        .requiredAt("/metadata/resourceVersion")
-                                        .asString());
+                .map(envelope ->
+                        ObjectMessage.require("io.k8s.api.core.v1.ConfigMap")
+                                .read(envelope.content())
+                                .requiredAt("/metadata/resourceVersion")
+                                .asString());
     }
 }

@@ -90,12 +90,11 @@ final class Http2Exchanges extends ChannelInboundHandlerAdapter implements Excha
         var _ =
                 codec.encoder()
                         .writeHeaders(own, stream, headers, 0, !hasBody, own.newPromise())
-                        .addListener(
-                                sent -> {
-                                    if (!sent.isSuccess()) {
-                                        fail(stream);
-                                    }
-                                });
+                        .addListener(sent -> {
+                            if (!sent.isSuccess()) {
+                                fail(stream);
+                            }
+                        });
         if (hasBody) {
             var _ =
                     codec.encoder()

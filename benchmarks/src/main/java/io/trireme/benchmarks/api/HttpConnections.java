@@ -259,14 +259,13 @@ public final class HttpConnections implements AutoCloseable {
         Channel channel = channels.get(connection);
         // Never on this stack: the receiver of a failure may send again at once.
         channel.eventLoop()
-                .execute(
-                        () -> {
-                            if (channel.isActive()) {
-                                channel.pipeline().get(Exchanges.class).send(request, receiver);
-                            } else {
-                                receiver.ended(0);
-                            }
-                        });
+                .execute(() -> {
+                    if (channel.isActive()) {
+                        channel.pipeline().get(Exchanges.class).send(request, receiver);
+                    } else {
+                        receiver.ended(0);
+                    }
+                });
     }
 
     @Override

@@ -42,12 +42,11 @@ final class NewResources implements AutoCloseable {
         requireStatus(CREATED, created.join());
         var lists =
                 servers.stream()
-                        .map(
-                                server -> {
-                                    var status = new CompletableFuture<Integer>();
-                                    ask(server, "/apis/" + group + "/v1/gears", status);
-                                    return status;
-                                })
+                        .map(server -> {
+                            var status = new CompletableFuture<Integer>();
+                            ask(server, "/apis/" + group + "/v1/gears", status);
+                            return status;
+                        })
                         .toList();
         lists.forEach(status -> requireStatus(OK, status.join()));
         return (System.nanoTime() - began) / 1e6;
@@ -76,9 +75,10 @@ final class NewResources implements AutoCloseable {
 
     private static String definition(String group) {
         return """
-               {"metadata":{"name":"gears.%1$s"},"spec":{"group":"%1$s","scope":"Cluster",\
-               "names":{"plural":"gears","kind":"Gear"},"versions":[{"name":"v1","served":true,\
-               "storage":true,"schema":{"openAPIV3Schema":{"type":"object"}}}]}}"""
+        {"metadata":{"name":"gears.%1$s"},"spec":{"group":"%1$s","scope":"Cluster",\
+        "names":{"plural":"gears","kind":"Gear"},"versions":[{"name":"v1","served":true,\
+        "storage":true,"schema":{"openAPIV3Schema":{"type":"object"}}}]}}\
+        """
                 .formatted(group);
     }
 

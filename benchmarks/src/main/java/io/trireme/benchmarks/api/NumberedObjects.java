@@ -27,17 +27,20 @@ public final class NumberedObjects {
             "schedulerName":"nobody","automountServiceAccountToken":false,"containers":[{\
             "name":"main","image":"example.test/main:1","ports":[{"containerPort":8080}],\
             "env":[{"name":"A","value":"1"},{"name":"B","value":"2"}],\
-            "resources":{"requests":{"cpu":"100m","memory":"64Mi"}}}]}}"""
+            "resources":{"requests":{"cpu":"100m","memory":"64Mi"}}}]}}\
+            """
                     .replace("FILLER", "x".repeat(1_500));
 
     private static final String CONFIG_MAP =
             """
-            {"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"NAME"},"data":{"value":"FILLER"}}"""
+            {"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"NAME"},"data":{"value":"FILLER"}}\
+            """
                     .replace("FILLER", "x".repeat(1_024));
 
     private static final String SECRET =
             """
-            {"apiVersion":"v1","kind":"Secret","metadata":{"name":"NAME"},"data":{"value":"FILLER"}}""";
+            {"apiVersion":"v1","kind":"Secret","metadata":{"name":"NAME"},"data":{"value":"FILLER"}}\
+            """;
 
     private final String path;
     private final Map<Protocol, BodyTemplate> templates = new EnumMap<>(Protocol.class);

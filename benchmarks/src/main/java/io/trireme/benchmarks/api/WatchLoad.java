@@ -103,11 +103,9 @@ public final class WatchLoad {
         var writes = new LatencyHistogram();
         List<BodyTemplate> bodies =
                 IntStream.range(0, OBJECTS)
-                        .mapToObj(
-                                i ->
-                                        new BodyTemplate(
-                                                writer.protocol(),
-                                                body(name(i), BodyTemplate.NUMBER)))
+                        .mapToObj(i ->
+                                new BodyTemplate(
+                                        writer.protocol(), body(name(i), BodyTemplate.NUMBER)))
                         .toList();
         long began = System.nanoTime();
         for (int i = 0; i < changes; i++) {

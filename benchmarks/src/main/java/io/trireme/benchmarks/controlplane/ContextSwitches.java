@@ -48,10 +48,9 @@ public record ContextSwitches(Map<Long, Long> byThread) {
 
     static long parse(String status) {
         return status.lines()
-                .filter(
-                        line ->
-                                line.startsWith("voluntary_ctxt_switches:")
-                                        || line.startsWith("nonvoluntary_ctxt_switches:"))
+                .filter(line ->
+                        line.startsWith("voluntary_ctxt_switches:")
+                                || line.startsWith("nonvoluntary_ctxt_switches:"))
                 .mapToLong(line -> Long.parseLong(line.substring(line.indexOf(':') + 1).strip()))
                 .sum();
     }
@@ -59,13 +58,11 @@ public record ContextSwitches(Map<Long, Long> byThread) {
     /** The number of switches since an earlier reading. */
     public long since(ContextSwitches before) {
         return byThread.entrySet().stream()
-                .mapToLong(
-                        thread ->
-                                Math.max(
-                                        0,
-                                        thread.getValue()
-                                                - before.byThread.getOrDefault(
-                                                        thread.getKey(), 0L)))
+                .mapToLong(thread ->
+                        Math.max(
+                                0,
+                                thread.getValue()
+                                        - before.byThread.getOrDefault(thread.getKey(), 0L)))
                 .sum();
     }
 }

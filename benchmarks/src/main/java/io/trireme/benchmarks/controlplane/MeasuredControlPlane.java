@@ -34,12 +34,9 @@ public interface MeasuredControlPlane extends AutoCloseable {
                     sum.plus(
                             process.info()
                                     .totalCpuDuration()
-                                    .orElseThrow(
-                                            () ->
-                                                    new IOException(
-                                                            "process "
-                                                                    + process.pid()
-                                                                    + " has exited")));
+                                    .orElseThrow(() ->
+                                            new IOException(
+                                                    "process " + process.pid() + " has exited")));
         }
         return sum;
     }

@@ -219,13 +219,13 @@ public final class StockControlPlane implements MeasuredControlPlane {
     /** Its paths are relative to the file. */
     private static String kubeconfig(URI server) {
         return """
-               apiVersion: v1
-               kind: Config
-               clusters: [{name: stock, cluster: {server: "%s", certificate-authority: pki/ca.crt}}]
-               users: [{name: admin, user: {client-certificate: pki/admin.crt, client-key: pki/admin.key}}]
-               contexts: [{name: stock, context: {cluster: stock, user: admin}}]
-               current-context: stock
-               """
+        apiVersion: v1
+        kind: Config
+        clusters: [{name: stock, cluster: {server: "%s", certificate-authority: pki/ca.crt}}]
+        users: [{name: admin, user: {client-certificate: pki/admin.crt, client-key: pki/admin.key}}]
+        contexts: [{name: stock, context: {cluster: stock, user: admin}}]
+        current-context: stock
+        """
                 .formatted(server);
     }
 

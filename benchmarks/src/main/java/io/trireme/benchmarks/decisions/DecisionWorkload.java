@@ -16,13 +16,15 @@ enum DecisionWorkload {
             """
             topologySpreadConstraints: [
               {maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: DoNotSchedule, labelSelector: {matchLabels: {app: APP}}},
-              {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {app: APP}}}]"""),
+              {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {app: APP}}}]\
+            """),
     ANTI_AFFINITY(
             "required anti-affinity",
             5_000,
             """
             affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [
-              {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: APP}}}]}}""");
+              {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: APP}}}]}}\
+            """);
 
     static final int REPLICAS = 500;
     private static final int ZONES = 10;

@@ -105,15 +105,14 @@ public final class NodeAuthorizerDecisions {
         var random = new Random(1);
         int nodes = pods / PODS_PER_NODE;
         return IntStream.range(0, DECISIONS)
-                .mapToObj(
-                        _ -> {
-                            int node = random.nextInt(SMALL / PODS_PER_NODE) * (pods / SMALL);
-                            int pod = node + nodes * random.nextInt(PODS_PER_NODE);
-                            var user = User.of("system:node:node-" + node, User.NODES);
-                            String secret = allowed ? "secret-" + pod / 10 : "other";
-                            return new Attributes(
-                                    user, "get", true, "default", "", "secrets", "", secret, "");
-                        })
+                .mapToObj(_ -> {
+                    int node = random.nextInt(SMALL / PODS_PER_NODE) * (pods / SMALL);
+                    int pod = node + nodes * random.nextInt(PODS_PER_NODE);
+                    var user = User.of("system:node:node-" + node, User.NODES);
+                    String secret = allowed ? "secret-" + pod / 10 : "other";
+                    return new Attributes(
+                            user, "get", true, "default", "", "secrets", "", secret, "");
+                })
                 .toList();
     }
 
@@ -149,7 +148,8 @@ public final class NodeAuthorizerDecisions {
                 """
                 {"kind":"Pod","apiVersion":"v1","metadata":{"name":"pod-%d","namespace":"default","uid":"%d"},\
                 "spec":{"volumes":[{"name":"s","secret":{"secretName":"secret-%d"}}],\
-                "containers":[{"name":"c","image":"i"}],"serviceAccountName":"default","nodeName":"node-%d"}}"""
+                "containers":[{"name":"c","image":"i"}],"serviceAccountName":"default","nodeName":"node-%d"}}\
+                """
                         .formatted(pod, pod, pod / 10, node);
         return new Operation.Put(
                 Bytes.utf8("/registry/core/pods/default/pod-" + pod), Bytes.utf8(json));

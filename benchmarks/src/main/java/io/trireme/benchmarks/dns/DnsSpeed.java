@@ -159,7 +159,8 @@ public final class DnsSpeed {
         String json =
                 """
                 {"metadata":{"namespace":"default","name":"%1$s",
-                "labels":{"kubernetes.io/service-name":"%1$s"}},%2$s}"""
+                "labels":{"kubernetes.io/service-name":"%1$s"}},%2$s}\
+                """
                         .formatted(name, members);
         client.resource(type).create(ObjectCodec.read(json.getBytes(UTF_8), type));
     }

@@ -32,11 +32,8 @@ final class Comparison {
 
     boolean allMet() {
         return phases().stream()
-                .allMatch(
-                        one ->
-                                one.met(
-                                        of(SystemUnderTest.ETCD, one),
-                                        of(SystemUnderTest.TRIREME, one)));
+                .allMatch(one ->
+                        one.met(of(SystemUnderTest.ETCD, one), of(SystemUnderTest.TRIREME, one)));
     }
 
     /** In which both were measured. */
@@ -117,10 +114,9 @@ final class Comparison {
 
     private static String raw(List<PhaseResult> results) {
         return results.stream()
-                .map(
-                        one ->
-                                String.format(Locale.ROOT, "%.0f", one.perSecond())
-                                        + (one.errors() == 0 ? "" : " (" + one.errors() + ")"))
+                .map(one ->
+                        String.format(Locale.ROOT, "%.0f", one.perSecond())
+                                + (one.errors() == 0 ? "" : " (" + one.errors() + ")"))
                 .collect(Collectors.joining(", "));
     }
 

@@ -43,11 +43,10 @@ final class ElectionWatch implements AutoCloseable {
 
     /** To be said before a leader is killed. Returns when the terms until now are counted. */
     void expectOne() throws InterruptedException {
-        onThread(
-                () -> {
-                    look();
-                    elections.expectOne();
-                });
+        onThread(() -> {
+            look();
+            elections.expectOne();
+        });
     }
 
     /** Those that no kill explains, until now. */

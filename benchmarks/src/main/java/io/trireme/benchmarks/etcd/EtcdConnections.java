@@ -56,14 +56,13 @@ final class EtcdConnections implements AutoCloseable {
                         .trustManager(files.ca().toFile())
                         .keyManager(files.certificate().toFile(), files.key().toFile())
                         .build();
-        ports.forEach(
-                (name, port) -> {
-                    var ofMember = new ArrayList<ManagedChannel>();
-                    for (int i = 0; i < PER_MEMBER; i++) {
-                        ofMember.add(channel(tls, port));
-                    }
-                    channels.put(name, ofMember);
-                });
+        ports.forEach((name, port) -> {
+            var ofMember = new ArrayList<ManagedChannel>();
+            for (int i = 0; i < PER_MEMBER; i++) {
+                ofMember.add(channel(tls, port));
+            }
+            channels.put(name, ofMember);
+        });
     }
 
     private ManagedChannel channel(SslContext tls, int port) {

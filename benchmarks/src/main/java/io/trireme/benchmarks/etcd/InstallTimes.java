@@ -107,11 +107,10 @@ public final class InstallTimes {
         var seconds = new double[1];
         try (var paced = new PacedPuts(leaderStubs(members), puts())) {
             PutLatency latency =
-                    paced.during(
-                            () -> {
-                                seconds[0] = new Installation(members, members.follower()).run();
-                                return System.nanoTime();
-                            });
+                    paced.during(() -> {
+                        seconds[0] = new Installation(members, members.follower()).run();
+                        return System.nanoTime();
+                    });
             return new Install(seconds[0], latency);
         }
     }

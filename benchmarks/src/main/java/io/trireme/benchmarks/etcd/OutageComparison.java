@@ -107,13 +107,12 @@ final class OutageComparison {
 
     private String raw(SystemUnderTest contender) {
         return outages.get(contender).stream()
-                .map(
-                        one ->
-                                String.format(
-                                        Locale.ROOT,
-                                        "%.0f (%.0f)",
-                                        one.untilWriteMillis(),
-                                        one.longestGapMillis()))
+                .map(one ->
+                        String.format(
+                                Locale.ROOT,
+                                "%.0f (%.0f)",
+                                one.untilWriteMillis(),
+                                one.longestGapMillis()))
                 .collect(Collectors.joining(", "));
     }
 }

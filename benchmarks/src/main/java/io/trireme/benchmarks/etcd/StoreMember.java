@@ -40,14 +40,11 @@ public final class StoreMember {
         arguments.add(Long.toString(start.quotaBytes()));
         arguments.add(Boolean.toString(start.joins()));
         places.peerPorts()
-                .forEach(
-                        (member, port) ->
-                                arguments.add(
-                                        "%s=%d=%d"
-                                                .formatted(
-                                                        member,
-                                                        port,
-                                                        places.clientPorts().get(member))));
+                .forEach((member, port) ->
+                        arguments.add(
+                                "%s=%d=%d"
+                                        .formatted(
+                                                member, port, places.clientPorts().get(member))));
         return arguments;
     }
 

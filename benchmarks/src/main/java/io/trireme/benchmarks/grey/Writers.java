@@ -55,7 +55,8 @@ final class Writers implements AutoCloseable {
         String path = "/api/v1/namespaces/default/configmaps/" + name + "?fieldManager=benchmark";
         String body =
                 """
-                {"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"%s"},"data":{"n":"%d"}}"""
+                {"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"%s"},"data":{"n":"%d"}}\
+                """
                         .formatted(name, System.nanoTime());
         var headers = new TreeMap<>(Map.of("content-type", "application/apply-patch+yaml"));
         try {

@@ -61,19 +61,17 @@ final class RunningPods {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var writers =
                     IntStream.range(0, WRITERS)
-                            .<Future<?>>mapToObj(
-                                    _ ->
-                                            threads.submit(
-                                                    () -> {
-                                                        for (int i = next.getAndIncrement();
-                                                                i < count;
-                                                                i = next.getAndIncrement()) {
-                                                            var pod = pods.create(pod(i));
-                                                            pod.setStatus(status(i));
-                                                            pods.updateStatus(pod);
-                                                        }
-                                                        return null;
-                                                    }))
+                            .<Future<?>>mapToObj(_ ->
+                                    threads.submit(() -> {
+                                        for (int i = next.getAndIncrement();
+                                                i < count;
+                                                i = next.getAndIncrement()) {
+                                            var pod = pods.create(pod(i));
+                                            pod.setStatus(status(i));
+                                            pods.updateStatus(pod);
+                                        }
+                                        return null;
+                                    }))
                             .toList();
             for (var writer : writers) {
                 writer.get();

@@ -124,14 +124,12 @@ final class Loads implements AutoCloseable {
             if (sizes.creates() == 0) {
                 return closedLoop(CLIENTS, objects.create(connections), meter);
             }
-            return meter.measure(
-                    () -> {
-                        long start = System.nanoTime();
-                        objects.growTo(connections, objects.count() + sizes.creates());
-                        return new Work(
-                                sizes.creates() * 1e9 / (System.nanoTime() - start),
-                                sizes.creates());
-                    });
+            return meter.measure(() -> {
+                long start = System.nanoTime();
+                objects.growTo(connections, objects.count() + sizes.creates());
+                return new Work(
+                        sizes.creates() * 1e9 / (System.nanoTime() - start), sizes.creates());
+            });
         }
     }
 
@@ -153,20 +151,19 @@ final class Loads implements AutoCloseable {
             // With a resourceVersion kube-apiserver uses its watch cache, whatever etcd it has.
             String path = listed.path() + "?resourceVersion=" + listed.version(connections, last);
             int servers = controlPlane.apiServers().size();
-            return meter.measure(
-                    () -> {
-                        var lists = new ArrayList<ListTimes>();
-                        long end = System.nanoTime() + sizes.length().toNanos();
-                        while (System.nanoTime() - end < 0) {
-                            lists.add(
-                                    ListTimes.take(
-                                            connections,
-                                            lists.size() % servers,
-                                            path,
-                                            protocol.mediaType()));
-                        }
-                        return new Work(Medians.of(lists, ListTimes::allMillis), lists.size());
-                    });
+            return meter.measure(() -> {
+                var lists = new ArrayList<ListTimes>();
+                long end = System.nanoTime() + sizes.length().toNanos();
+                while (System.nanoTime() - end < 0) {
+                    lists.add(
+                            ListTimes.take(
+                                    connections,
+                                    lists.size() % servers,
+                                    path,
+                                    protocol.mediaType()));
+                }
+                return new Work(Medians.of(lists, ListTimes::allMillis), lists.size());
+            });
         }
     }
 
@@ -180,11 +177,10 @@ final class Loads implements AutoCloseable {
             var load = new WatchLoad(watchers);
             load.open(version);
             try (var writers = connect(protocol)) {
-                return meter.measure(
-                        () -> {
-                            var result = load.run(writers, CHANGES_PER_SECOND, sizes.length());
-                            return new Work(result.latencies().millis(0.99), result.changes());
-                        });
+                return meter.measure(() -> {
+                    var result = load.run(writers, CHANGES_PER_SECOND, sizes.length());
+                    return new Work(result.latencies().millis(0.99), result.changes());
+                });
             }
         }
     }
@@ -203,25 +199,22 @@ final class Loads implements AutoCloseable {
         if (bound == 0) {
             scheduling.prepare();
         }
-        return meter.measure(
-                () -> {
-                    int count = 0;
-                    Duration taken = Duration.ZERO;
-                    while (taken.compareTo(sizes.length()) < 0
-                            && bound + sizes.scheduled() <= PODS_PER_NODE_MAX * sizes.nodes()) {
-                        taken =
-                                taken.plus(
-                                        scheduling
-                                                .schedule(PodWorkload.PLAIN, sizes.scheduled())
-                                                .bound());
-                        count += sizes.scheduled();
-                        bound += sizes.scheduled();
-                    }
-                    if (count == 0) {
-                        throw new IllegalStateException("the nodes are full; raise nodes=");
-                    }
-                    return new Work(count * 1e9 / taken.toNanos(), count);
-                });
+        return meter.measure(() -> {
+            int count = 0;
+            Duration taken = Duration.ZERO;
+            while (taken.compareTo(sizes.length()) < 0
+                    && bound + sizes.scheduled() <= PODS_PER_NODE_MAX * sizes.nodes()) {
+                taken =
+                        taken.plus(
+                                scheduling.schedule(PodWorkload.PLAIN, sizes.scheduled()).bound());
+                count += sizes.scheduled();
+                bound += sizes.scheduled();
+            }
+            if (count == 0) {
+                throw new IllegalStateException("the nodes are full; raise nodes=");
+            }
+            return new Work(count * 1e9 / taken.toNanos(), count);
+        });
     }
 
     private Sample droppedEvents() throws InterruptedException {

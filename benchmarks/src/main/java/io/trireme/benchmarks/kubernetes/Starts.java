@@ -33,9 +33,8 @@ final class Starts {
                         "warm",
                         "share of warm",
                         "starts"));
-        starts.forEach(
-                (side, all) ->
-                        table.add(line(side, all, warm.findMedian(Row.CONFIGMAP_PROTOBUF, side))));
+        starts.forEach((side, all) ->
+                table.add(line(side, all, warm.findMedian(Row.CONFIGMAP_PROTOBUF, side))));
         return table.toString();
     }
 

@@ -94,10 +94,9 @@ public record Arguments(SortedMap<String, String> values) {
         return EnumSet.allOf(type).stream()
                 .filter(constant -> constant.name().equalsIgnoreCase(value))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new BadArgumentException(
-                                        name + "=" + value + " is not one of " + all(type)));
+                .orElseThrow(() ->
+                        new BadArgumentException(
+                                name + "=" + value + " is not one of " + all(type)));
     }
 
     /** The value that selects every constant in {@link #some}. */

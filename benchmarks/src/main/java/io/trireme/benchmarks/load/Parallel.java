@@ -27,20 +27,19 @@ public final class Parallel {
         var tasks = new ArrayList<Callable<Void>>();
         for (int i = 0; i < callers; i++) {
             int caller = i;
-            tasks.add(
-                    () -> {
-                        for (int number = next.getAndIncrement();
-                                number < count;
-                                number = next.getAndIncrement()) {
-                            try {
-                                call.run(caller, number);
-                            } catch (RuntimeException e) {
-                                next.set(count);
-                                throw e;
-                            }
-                        }
-                        return null;
-                    });
+            tasks.add(() -> {
+                for (int number = next.getAndIncrement();
+                        number < count;
+                        number = next.getAndIncrement()) {
+                    try {
+                        call.run(caller, number);
+                    } catch (RuntimeException e) {
+                        next.set(count);
+                        throw e;
+                    }
+                }
+                return null;
+            });
         }
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (var task : threads.invokeAll(tasks)) {

@@ -67,9 +67,9 @@ final class MeasuredNodes implements AutoCloseable {
             for (int pod = 0; pod < podsPerNode; pod++) {
                 byte[] json =
                         """
-            {"metadata": {"namespace": "default", "name": "%s-%d"},
-             "spec": {"nodeName": "%1$s", "containers": [{"name": "main", "image": "web"}]}}
-            """
+                        {"metadata": {"namespace": "default", "name": "%s-%d"},
+                         "spec": {"nodeName": "%1$s", "containers": [{"name": "main", "image": "web"}]}}
+                        """
                                 .formatted(config.name(), pod)
                                 .getBytes(UTF_8);
                 client.resource(Pod.class).create(ObjectCodec.read(json, Pod.class));
@@ -101,11 +101,11 @@ final class MeasuredNodes implements AutoCloseable {
         for (int i = 0; i < count; i++) {
             byte[] json =
                     """
-            {"metadata": {"name": "node-%d"}, "status": {"capacity": {"cpu": "64"},
-             "conditions": [{"type": "Ready", "status": "True"}],
-             "addresses": [{"type": "InternalIP", "address": "127.0.0.1"}],
-             "daemonEndpoints": {"kubeletEndpoint": {"Port": %d}}}}
-            """
+                    {"metadata": {"name": "node-%d"}, "status": {"capacity": {"cpu": "64"},
+                     "conditions": [{"type": "Ready", "status": "True"}],
+                     "addresses": [{"type": "InternalIP", "address": "127.0.0.1"}],
+                     "daemonEndpoints": {"kubeletEndpoint": {"Port": %d}}}}
+                    """
                             .formatted(i, server.getAddress().getPort())
                             .getBytes(UTF_8);
             nodes.create(ObjectCodec.read(json, Node.class));

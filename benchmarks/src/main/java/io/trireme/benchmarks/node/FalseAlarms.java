@@ -64,14 +64,14 @@ final class FalseAlarms {
     /** Without a controller it stays on its node, so each kill shows as a restart. */
     private static String fencedPod(String node) {
         return """
-            apiVersion: v1
-            kind: Pod
-            metadata: {name: %1$s, annotations: {trireme.io/failover: fenced}}
-            spec:
-              nodeName: %1$s
-              terminationGracePeriodSeconds: 0
-              containers: [{name: main, image: localhost/trireme/busybox:1, command: [sleep, '31536000']}]
-            """
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: %1$s, annotations: {trireme.io/failover: fenced}}
+        spec:
+          nodeName: %1$s
+          terminationGracePeriodSeconds: 0
+          containers: [{name: main, image: localhost/trireme/busybox:1, command: [sleep, '31536000']}]
+        """
                 .formatted(node);
     }
 

@@ -32,7 +32,8 @@ final class PowerCut {
               (read start _ </proc/uptime; body=$(timeout 1 wget -qO- http://web 2>/dev/null)
                read end _ </proc/uptime; echo "$start $end ${body##* }") 2>/dev/null &
               sleep 0.1
-            done""";
+            done\
+            """;
 
     /**
      * @param pod empty if the request failed
@@ -186,10 +187,8 @@ final class PowerCut {
                             .lines()
                             .filter(line -> line.matches("[0-9.]+ [0-9.]+ .*"))
                             .map(line -> line.split(" ", 3))
-                            .map(
-                                    words ->
-                                            new Request(
-                                                    seconds(words[0]), seconds(words[1]), words[2]))
+                            .map(words ->
+                                    new Request(seconds(words[0]), seconds(words[1]), words[2]))
                             .toList();
             if (log.success() && !requests.isEmpty()) {
                 return requests;

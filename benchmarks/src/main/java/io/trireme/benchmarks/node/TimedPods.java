@@ -67,15 +67,14 @@ final class TimedPods {
             while (running.size() < podCount) {
                 running.add(
                         watch.next()
-                                .orElseThrow(
-                                        () ->
-                                                new IllegalStateException(
-                                                        "only "
-                                                                + running.size()
-                                                                + " pods run on "
-                                                                + node
-                                                                + " after "
-                                                                + FILL_LIMIT))
+                                .orElseThrow(() ->
+                                        new IllegalStateException(
+                                                "only "
+                                                        + running.size()
+                                                        + " pods run on "
+                                                        + node
+                                                        + " after "
+                                                        + FILL_LIMIT))
                                 .object()
                                 .getMetadata()
                                 .getName());
@@ -91,11 +90,11 @@ final class TimedPods {
     private Pod create(String node) throws InterruptedException {
         String manifest =
                 """
-            {"metadata": {"namespace": "default", "name": "%s"},
-             "spec": {"nodeName": "%s", "tolerations": [{"operator": "Exists"}], "containers": [{
-               "name": "main", "image": "localhost/trireme/busybox:1",
-               "command": ["sh", "-c", "trap exit TERM; sleep 100000 & wait"]}]}}
-            """
+                {"metadata": {"namespace": "default", "name": "%s"},
+                 "spec": {"nodeName": "%s", "tolerations": [{"operator": "Exists"}], "containers": [{
+                   "name": "main", "image": "localhost/trireme/busybox:1",
+                   "command": ["sh", "-c", "trap exit TERM; sleep 100000 & wait"]}]}}
+                """
                         .formatted("pod-" + ++count, node);
         return pods.create(ObjectCodec.read(manifest.getBytes(UTF_8), Pod.class));
     }

@@ -61,8 +61,9 @@ final class TenantFlood {
                 admin.patch(
                         "/apis/flowcontrol.apiserver.k8s.io/v1/prioritylevelconfigurations/workload-low",
                         """
-    {"metadata":{"annotations":{"apf.kubernetes.io/autoupdate-spec":"false"}},
-     "spec":{"limited":{"nominalConcurrencyShares":4,"borrowingLimitPercent":0}}}""");
+                        {"metadata":{"annotations":{"apf.kubernetes.io/autoupdate-spec":"false"}},
+                         "spec":{"limited":{"nominalConcurrencyShares":4,"borrowingLimitPercent":0}}}\
+                        """);
         if (status != 200) {
             throw new IOException("patching the priority level returned " + status);
         }

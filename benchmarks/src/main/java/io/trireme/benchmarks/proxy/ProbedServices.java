@@ -166,12 +166,8 @@ final class ProbedServices implements AutoCloseable {
         return IntStream.range(first, nextEndpoint)
                 .mapToObj(
                         i -> "10." + (128 + i / 62_500) + "." + i / 250 % 250 + "." + (1 + i % 250))
-                .map(
-                        address ->
-                                new EndpointBuilder()
-                                        .withAddresses(address)
-                                        .withNodeName("other")
-                                        .build())
+                .map(address ->
+                        new EndpointBuilder().withAddresses(address).withNodeName("other").build())
                 .toList();
     }
 

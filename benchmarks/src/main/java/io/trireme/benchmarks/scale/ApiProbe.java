@@ -62,11 +62,10 @@ final class ApiProbe {
                                 .dividedBy(USERS_PER_SECOND)
                                 .minusNanos(System.nanoTime() - start));
                 users.add(
-                        threads.submit(
-                                () -> {
-                                    probe.act(user);
-                                    return null;
-                                }));
+                        threads.submit(() -> {
+                            probe.act(user);
+                            return null;
+                        }));
             }
         }
         var failed =

@@ -111,12 +111,12 @@ final class Population {
     private static Deployment deployment(String namespace, String name, int replicas) {
         String json =
                 """
-            {"metadata": {"namespace": "%s", "name": "%s"},
-             "spec": {"replicas": %d, "selector": {"matchLabels": {"app": "%2$s"}},
-              "template": {"metadata": {"labels": {"app": "%2$s"}},
-               "spec": {"containers": [{"name": "main", "image": "example.test/main:1",
-                "resources": {"requests": {"cpu": "100m", "memory": "128Mi"}}}]}}}}
-            """
+                {"metadata": {"namespace": "%s", "name": "%s"},
+                 "spec": {"replicas": %d, "selector": {"matchLabels": {"app": "%2$s"}},
+                  "template": {"metadata": {"labels": {"app": "%2$s"}},
+                   "spec": {"containers": [{"name": "main", "image": "example.test/main:1",
+                    "resources": {"requests": {"cpu": "100m", "memory": "128Mi"}}}]}}}}
+                """
                         .formatted(namespace, name, replicas);
         return ObjectCodec.read(json.getBytes(UTF_8), Deployment.class);
     }
@@ -184,10 +184,9 @@ final class Population {
 
     private static boolean isReady(Node node) {
         return node.getStatus().getConditions().stream()
-                .anyMatch(
-                        condition ->
-                                condition.getType().equals("Ready")
-                                        && condition.getStatus().equals("True"));
+                .anyMatch(condition ->
+                        condition.getType().equals("Ready")
+                                && condition.getStatus().equals("True"));
     }
 
     /** Deletes what a step added, however far it got. Its nodes must have been stopped. */

@@ -35,52 +35,52 @@ final class Churn {
 
     private String application() {
         return """
-            apiVersion: v1
-            kind: ConfigMap
-            metadata: {name: page}
-            data: {index.html: hello}
-            ---
-            apiVersion: v1
-            kind: Secret
-            metadata: {name: password}
-            stringData: {PASSWORD: example}
-            ---
-            apiVersion: v1
-            kind: Service
-            metadata: {name: web}
-            spec: {selector: {app: web}, ports: [{port: 80}]}
-            ---
-            apiVersion: apps/v1
-            kind: Deployment
-            metadata: {name: web}
+        apiVersion: v1
+        kind: ConfigMap
+        metadata: {name: page}
+        data: {index.html: hello}
+        ---
+        apiVersion: v1
+        kind: Secret
+        metadata: {name: password}
+        stringData: {PASSWORD: example}
+        ---
+        apiVersion: v1
+        kind: Service
+        metadata: {name: web}
+        spec: {selector: {app: web}, ports: [{port: 80}]}
+        ---
+        apiVersion: apps/v1
+        kind: Deployment
+        metadata: {name: web}
+        spec:
+          replicas: %d
+          selector: {matchLabels: {app: web}}
+          template:
+            metadata: {labels: {app: web}}
             spec:
-              replicas: %d
-              selector: {matchLabels: {app: web}}
-              template:
-                metadata: {labels: {app: web}}
-                spec:
-                  terminationGracePeriodSeconds: 1
-                  volumes: [{name: page, configMap: {name: page}}, {name: scratch, emptyDir: {}}]
-                  containers:
-                  - name: main
-                    image: localhost/trireme/busybox:1
-                    command: [httpd, -f, -v, -h, /page]
-                    envFrom: [{secretRef: {name: password}}]
-                    volumeMounts: [{name: page, mountPath: /page}, {name: scratch, mountPath: /scratch}]
-                    readinessProbe: {httpGet: {port: 80}, periodSeconds: 2}
-            ---
-            apiVersion: batch/v1
-            kind: Job
-            metadata: {name: call}
+              terminationGracePeriodSeconds: 1
+              volumes: [{name: page, configMap: {name: page}}, {name: scratch, emptyDir: {}}]
+              containers:
+              - name: main
+                image: localhost/trireme/busybox:1
+                command: [httpd, -f, -v, -h, /page]
+                envFrom: [{secretRef: {name: password}}]
+                volumeMounts: [{name: page, mountPath: /page}, {name: scratch, mountPath: /scratch}]
+                readinessProbe: {httpGet: {port: 80}, periodSeconds: 2}
+        ---
+        apiVersion: batch/v1
+        kind: Job
+        metadata: {name: call}
+        spec:
+          template:
             spec:
-              template:
-                spec:
-                  restartPolicy: Never
-                  containers:
-                  - name: main
-                    image: localhost/trireme/busybox:1
-                    command: [sh, -c, 'until timeout 5 wget -qO- http://web; do sleep 1; done']
-            """
+              restartPolicy: Never
+              containers:
+              - name: main
+                image: localhost/trireme/busybox:1
+                command: [sh, -c, 'until timeout 5 wget -qO- http://web; do sleep 1; done']
+        """
                 .formatted(replicas);
     }
 

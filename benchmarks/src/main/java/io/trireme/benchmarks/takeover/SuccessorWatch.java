@@ -112,16 +112,15 @@ final class SuccessorWatch implements AutoCloseable {
         threads.add(
                 Thread.ofVirtual()
                         .name(name)
-                        .start(
-                                () -> {
-                                    try {
-                                        body.run();
-                                    } catch (InterruptedException _) {
-                                        // Being closed.
-                                    } catch (RuntimeException e) {
-                                        failed(e);
-                                    }
-                                }));
+                        .start(() -> {
+                            try {
+                                body.run();
+                            } catch (InterruptedException _) {
+                                // Being closed.
+                            } catch (RuntimeException e) {
+                                failed(e);
+                            }
+                        }));
     }
 
     private synchronized void failed(Throwable reason) {
@@ -209,11 +208,8 @@ final class SuccessorWatch implements AutoCloseable {
     }
 
     private Optional<Write> firstWrite() {
-        return takeover.flatMap(
-                lease ->
-                        writes.stream()
-                                .filter(write -> write.revision() > lease.revision())
-                                .findFirst());
+        return takeover.flatMap(lease ->
+                writes.stream().filter(write -> write.revision() > lease.revision()).findFirst());
     }
 
     private interface Condition {

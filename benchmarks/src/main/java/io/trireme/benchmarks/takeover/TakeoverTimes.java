@@ -15,7 +15,8 @@ record TakeoverTimes(String name, double goal, List<Double> seconds) {
     static final String HEADER =
             """
             | until the successor's first write, after | times | median | p99 | max | goal, p99 | met |
-            |---|---|---|---|---|---|---|""";
+            |---|---|---|---|---|---|---|\
+            """;
 
     private static final double STEP = 0.1;
 
@@ -50,15 +51,14 @@ record TakeoverTimes(String name, double goal, List<Double> seconds) {
         var counts = new TreeMap<Integer, Integer>();
         seconds.forEach(one -> counts.merge((int) (one / STEP), 1, Integer::sum));
         var text = new StringBuilder(name);
-        counts.forEach(
-                (step, count) ->
-                        text.append(
-                                String.format(
-                                        Locale.ROOT,
-                                        "%n%5.1f s  %s %d",
-                                        step * STEP,
-                                        "#".repeat(count),
-                                        count)));
+        counts.forEach((step, count) ->
+                text.append(
+                        String.format(
+                                Locale.ROOT,
+                                "%n%5.1f s  %s %d",
+                                step * STEP,
+                                "#".repeat(count),
+                                count)));
         return text.toString();
     }
 }

@@ -94,12 +94,11 @@ public final class Takeovers {
 
         Stream<TakeoverTimes> results() {
             return seconds.entrySet().stream()
-                    .map(
-                            one ->
-                                    new TakeoverTimes(
-                                            one.getKey().title + label,
-                                            one.getKey().goalSeconds,
-                                            one.getValue()));
+                    .map(one ->
+                            new TakeoverTimes(
+                                    one.getKey().title + label,
+                                    one.getKey().goalSeconds,
+                                    one.getValue()));
         }
     }
 

@@ -16,7 +16,8 @@ class FramesTest {
             new BodyTemplate(
                     Protocol.PROTOBUF,
                     """
-                    {"apiVersion":"v1","kind":"ConfigMap","metadata":{"resourceVersion":"%s"}}"""
+                    {"apiVersion":"v1","kind":"ConfigMap","metadata":{"resourceVersion":"%s"}}\
+                    """
                             .formatted(BodyTemplate.NUMBER));
 
     @Test

@@ -23,7 +23,8 @@ class TakeoverTimesTest {
                 """
                 kill
                   0.2 s  ### 3
-                  1.3 s  # 1""",
+                  1.3 s  # 1\
+                """,
                 times.histogram());
     }
 }

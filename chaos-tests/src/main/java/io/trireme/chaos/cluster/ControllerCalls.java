@@ -35,12 +35,11 @@ public final class ControllerCalls {
             LINE.matcher(metrics.requireSuccess().out())
                     .results()
                     .filter(line -> methods.test(line.group(2)))
-                    .forEach(
-                            line ->
-                                    calls.merge(
-                                            line.group(1),
-                                            (long) Double.parseDouble(line.group(3)),
-                                            Long::sum));
+                    .forEach(line ->
+                            calls.merge(
+                                    line.group(1),
+                                    (long) Double.parseDouble(line.group(3)),
+                                    Long::sum));
         }
         return calls;
     }

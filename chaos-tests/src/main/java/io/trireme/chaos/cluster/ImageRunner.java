@@ -17,22 +17,22 @@ public final class ImageRunner implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String SCRIPT =
             """
-        mount -t tmpfs tmpfs /run
-        ip link set lo up
-        ip address add 172.18.0.2/32 dev lo
-        printf '127.0.0.1 localhost\\n172.18.0.2 %s\\n' "$2" >/run/hosts
-        mount --bind /run/hosts /etc/hosts
-        cat >/run/containerd.toml <<END
-        version = 2
-        root = "/run/containerd-root"
-        disabled_plugins = ["io.containerd.internal.v1.opt", "io.containerd.grpc.v1.cri"]
-        END
-        containerd --config /run/containerd.toml --log-level error &
-        until [ -S /run/containerd/containerd.sock ]; do kill -0 $!; sleep 0.1; done
-        ctr --connect-timeout 60s images import "$1" >&2
-        ctr images list --quiet
-        wait
-        """;
+            mount -t tmpfs tmpfs /run
+            ip link set lo up
+            ip address add 172.18.0.2/32 dev lo
+            printf '127.0.0.1 localhost\\n172.18.0.2 %s\\n' "$2" >/run/hosts
+            mount --bind /run/hosts /etc/hosts
+            cat >/run/containerd.toml <<END
+            version = 2
+            root = "/run/containerd-root"
+            disabled_plugins = ["io.containerd.internal.v1.opt", "io.containerd.grpc.v1.cri"]
+            END
+            containerd --config /run/containerd.toml --log-level error &
+            until [ -S /run/containerd/containerd.sock ]; do kill -0 $!; sleep 0.1; done
+            ctr --connect-timeout 60s images import "$1" >&2
+            ctr images list --quiet
+            wait
+            """;
 
     private final RunningCommand namespaces;
     private final ProcessHandle init;

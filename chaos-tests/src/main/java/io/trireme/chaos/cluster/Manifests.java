@@ -6,10 +6,10 @@ public final class Manifests {
 
     public static String namespace(String name) {
         return """
-               apiVersion: v1
-               kind: Namespace
-               metadata: {name: %s}
-               """
+        apiVersion: v1
+        kind: Namespace
+        metadata: {name: %s}
+        """
                 .formatted(name);
     }
 
@@ -20,19 +20,19 @@ public final class Manifests {
      */
     public static String deployment(String name, int replicas, String image, int minReadySeconds) {
         return """
-               apiVersion: apps/v1
-               kind: Deployment
-               metadata: {name: %s}
-               spec:
-                 replicas: %d
-                 minReadySeconds: %d
-                 strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}
-                 selector: {matchLabels: {app: %s}}
-                 template:
-                   metadata: {labels: {app: %s}}
-                   spec:
-                     containers: [{name: main, image: "%s"}]
-               """
+        apiVersion: apps/v1
+        kind: Deployment
+        metadata: {name: %s}
+        spec:
+          replicas: %d
+          minReadySeconds: %d
+          strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}
+          selector: {matchLabels: {app: %s}}
+          template:
+            metadata: {labels: {app: %s}}
+            spec:
+              containers: [{name: main, image: "%s"}]
+        """
                 .formatted(name, replicas, minReadySeconds, name, name, image);
     }
 }

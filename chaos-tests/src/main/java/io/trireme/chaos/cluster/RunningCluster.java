@@ -454,9 +454,8 @@ public final class RunningCluster implements AutoCloseable {
     /** Every process of ours names the cluster's folder in its arguments. */
     private List<ProcessHandle> processesOfThisCluster() {
         return ProcessHandle.allProcesses()
-                .filter(
-                        process ->
-                                process.info().commandLine().orElse("").contains(root.toString()))
+                .filter(process ->
+                        process.info().commandLine().orElse("").contains(root.toString()))
                 .toList();
     }
 

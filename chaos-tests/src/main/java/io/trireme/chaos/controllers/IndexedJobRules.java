@@ -80,27 +80,22 @@ public final class IndexedJobRules implements Rules {
     @Override
     public List<String> violations() {
         var all = new ArrayList<>(found);
-        jobs.forEach(
-                (name, job) -> {
-                    if (job.succeeded() != job.completions() || job.failed() != 0) {
-                        all.add(
-                                "%s ended with %d pods succeeded and %d failed, of %d"
-                                        .formatted(
-                                                name,
-                                                job.succeeded(),
-                                                job.failed(),
-                                                job.completions()));
-                    }
-                    long indexes =
-                            podsByIndex.keySet().stream()
-                                    .filter(index -> index.startsWith(name + "/"))
-                                    .count();
-                    if (indexes != job.completions()) {
-                        all.add(
-                                "%s had pods for %d indexes of %d"
-                                        .formatted(name, indexes, job.completions()));
-                    }
-                });
+        jobs.forEach((name, job) -> {
+            if (job.succeeded() != job.completions() || job.failed() != 0) {
+                all.add(
+                        "%s ended with %d pods succeeded and %d failed, of %d"
+                                .formatted(name, job.succeeded(), job.failed(), job.completions()));
+            }
+            long indexes =
+                    podsByIndex.keySet().stream()
+                            .filter(index -> index.startsWith(name + "/"))
+                            .count();
+            if (indexes != job.completions()) {
+                all.add(
+                        "%s had pods for %d indexes of %d"
+                                .formatted(name, indexes, job.completions()));
+            }
+        });
         return all;
     }
 }

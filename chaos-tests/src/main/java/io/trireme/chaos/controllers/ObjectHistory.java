@@ -24,11 +24,10 @@ public final class ObjectHistory {
             terms.add(change);
             ObjectId.ofKey(change.key())
                     .map(id -> new ObjectChange(change.revision(), id, change.value()))
-                    .ifPresent(
-                            one -> {
-                                changes.add(one);
-                                last.put(one.id(), one);
-                            });
+                    .ifPresent(one -> {
+                        changes.add(one);
+                        last.put(one.id(), one);
+                    });
         }
     }
 

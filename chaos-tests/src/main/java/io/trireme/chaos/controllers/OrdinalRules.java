@@ -49,14 +49,13 @@ public final class OrdinalRules implements Rules {
     @Override
     public List<String> violations() {
         var all = new ArrayList<>(found);
-        wanted.forEach(
-                (set, replicas) -> {
-                    for (int ordinal = 0; ordinal < replicas; ordinal++) {
-                        if (!madeAt.containsKey(set + "-" + ordinal)) {
-                            all.add(set + "-" + ordinal + " was never made");
-                        }
-                    }
-                });
+        wanted.forEach((set, replicas) -> {
+            for (int ordinal = 0; ordinal < replicas; ordinal++) {
+                if (!madeAt.containsKey(set + "-" + ordinal)) {
+                    all.add(set + "-" + ordinal + " was never made");
+                }
+            }
+        });
         return all;
     }
 }

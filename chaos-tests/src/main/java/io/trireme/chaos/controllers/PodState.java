@@ -35,10 +35,9 @@ record PodState(String name, String owner, boolean going, boolean finished, bool
         return pod.path("status")
                 .path("conditions")
                 .valueStream()
-                .anyMatch(
-                        condition ->
-                                condition.path("type").asString("").equals("Ready")
-                                        && condition.path("status").asString("").equals("True"));
+                .anyMatch(condition ->
+                        condition.path("type").asString("").equals("Ready")
+                                && condition.path("status").asString("").equals("True"));
     }
 
     /** Its controller counts on it. */

@@ -45,11 +45,9 @@ public final class SchedulingRules implements Rules {
                     spec.path("nodeName").asString(""),
                     spec.path("containers")
                             .valueStream()
-                            .mapToInt(
-                                    one ->
-                                            Integer.parseInt(
-                                                    one.at("/resources/requests/cpu")
-                                                            .asString("0")))
+                            .mapToInt(one ->
+                                    Integer.parseInt(
+                                            one.at("/resources/requests/cpu").asString("0")))
                             .sum(),
                     spec.path("priority").asInt(0),
                     pod.at("/metadata/labels"),
@@ -61,11 +59,10 @@ public final class SchedulingRules implements Rules {
                     pod.path("metadata").has("deletionTimestamp"),
                     pod.at("/status/conditions")
                             .valueStream()
-                            .anyMatch(
-                                    one ->
-                                            one.path("reason")
-                                                    .asString("")
-                                                    .equals("PreemptionByScheduler")));
+                            .anyMatch(one ->
+                                    one.path("reason")
+                                            .asString("")
+                                            .equals("PreemptionByScheduler")));
         }
 
         boolean pending() {
@@ -82,16 +79,11 @@ public final class SchedulingRules implements Rules {
 
         private boolean repels(Placement other) {
             return repels.stream()
-                    .anyMatch(
-                            selector ->
-                                    selector.propertyStream()
-                                            .allMatch(
-                                                    label ->
-                                                            label.getValue()
-                                                                    .equals(
-                                                                            other.labels.get(
-                                                                                    label
-                                                                                            .getKey()))));
+                    .anyMatch(selector ->
+                            selector.propertyStream()
+                                    .allMatch(label ->
+                                            label.getValue()
+                                                    .equals(other.labels.get(label.getKey()))));
         }
     }
 
@@ -129,15 +121,11 @@ public final class SchedulingRules implements Rules {
         }
         if (!pod.node().isEmpty() && (before == null || before.node().isEmpty())) {
             findObstacle(pod, pod.node())
-                    .ifPresent(
-                            obstacle ->
-                                    violations.add(
-                                            "revision %d: %s was bound to %s, %s"
-                                                    .formatted(
-                                                            revision,
-                                                            pod.name(),
-                                                            pod.node(),
-                                                            obstacle)));
+                    .ifPresent(obstacle ->
+                            violations.add(
+                                    "revision %d: %s was bound to %s, %s"
+                                            .formatted(
+                                                    revision, pod.name(), pod.node(), obstacle)));
         }
         if (pod.isVictim() && (before == null || !before.isVictim())) {
             checkVictim(revision, pod);
@@ -192,12 +180,11 @@ public final class SchedulingRules implements Rules {
                 cpusByNode.keySet().stream()
                         .filter(node -> findObstacle(pod, node).isEmpty())
                         .findFirst()
-                        .ifPresent(
-                                node ->
-                                        all.add(
-                                                pod.name()
-                                                        + " is pending in the end, but fits on "
-                                                        + node));
+                        .ifPresent(node ->
+                                all.add(
+                                        pod.name()
+                                                + " is pending in the end, but fits on "
+                                                + node));
             }
         }
         return all;

@@ -102,14 +102,8 @@ public final class EtcdWorkload implements AutoCloseable {
         watching.add(
                 Thread.ofVirtual()
                         .name("etcd-" + watcher.history().watcher())
-                        .start(
-                                () ->
-                                        guarded(
-                                                () ->
-                                                        watcher.run(
-                                                                members,
-                                                                random,
-                                                                () -> stopWatchers))));
+                        .start(() ->
+                                guarded(() -> watcher.run(members, random, () -> stopWatchers))));
     }
 
     private interface Body {

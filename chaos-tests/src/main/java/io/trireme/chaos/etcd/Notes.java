@@ -59,13 +59,12 @@ final class Notes {
     synchronized long writes(Outcome outcome) {
         return calls.stream()
                 .filter(Notes::isWrite)
-                .filter(
-                        call ->
-                                switch (outcome) {
-                                    case ACKNOWLEDGED -> call.isAcknowledged();
-                                    case UNKNOWN -> call.failedWith(Failure.UNKNOWN);
-                                    case REFUSED -> call.failedWith(Failure.REFUSED);
-                                })
+                .filter(call ->
+                        switch (outcome) {
+                            case ACKNOWLEDGED -> call.isAcknowledged();
+                            case UNKNOWN -> call.failedWith(Failure.UNKNOWN);
+                            case REFUSED -> call.failedWith(Failure.REFUSED);
+                        })
                 .count();
     }
 

@@ -86,19 +86,19 @@ public final class HollowNodes implements AutoCloseable {
 
     private String kubeconfigText() {
         return """
-               apiVersion: v1
-               kind: Config
-               clusters:
-               - name: trireme
-                 cluster: {server: "https://%1$s", certificate-authority: "%2$s/ca.crt"}
-               users:
-               - name: admin
-                 user: {client-certificate: "%2$s/admin.crt", client-key: "%2$s/admin.key"}
-               contexts:
-               - name: trireme
-                 context: {cluster: trireme, user: admin}
-               current-context: trireme
-               """
+        apiVersion: v1
+        kind: Config
+        clusters:
+        - name: trireme
+          cluster: {server: "https://%1$s", certificate-authority: "%2$s/ca.crt"}
+        users:
+        - name: admin
+          user: {client-certificate: "%2$s/admin.crt", client-key: "%2$s/admin.key"}
+        contexts:
+        - name: trireme
+          context: {cluster: trireme, user: admin}
+        current-context: trireme
+        """
                 .formatted(balancer, servers.pki());
     }
 

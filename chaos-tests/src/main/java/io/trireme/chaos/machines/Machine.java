@@ -84,28 +84,24 @@ record Machine(
 
     String configuration(String clusterId, Path data, Path pki, List<Machine> all) {
         return """
-               name: %s
-               cluster-id: %s
-               data-dir: %s
-               pki-dir: %s
-               members:
-               %s
-               api-bind: 127.0.0.1:%d
-               etcd-bind: 127.0.0.1:%d
-               """
+        name: %s
+        cluster-id: %s
+        data-dir: %s
+        pki-dir: %s
+        members:
+        %s
+        api-bind: 127.0.0.1:%d
+        etcd-bind: 127.0.0.1:%d
+        """
                 .formatted(
                         name,
                         clusterId,
                         data,
                         pki,
                         all.stream()
-                                .map(
-                                        each ->
-                                                "  %s: %s:%d"
-                                                        .formatted(
-                                                                each.name,
-                                                                each.host,
-                                                                each.raftPort))
+                                .map(each ->
+                                        "  %s: %s:%d"
+                                                .formatted(each.name, each.host, each.raftPort))
                                 .collect(Collectors.joining("\n")),
                         apiPort,
                         etcdPort);

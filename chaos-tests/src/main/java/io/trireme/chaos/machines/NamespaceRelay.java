@@ -78,17 +78,16 @@ final class NamespaceRelay implements AutoCloseable {
         Thread.ofPlatform()
                 .daemon()
                 .name("relay-" + namespace + "-" + from.getPort())
-                .start(
-                        () -> {
-                            try (InputStream in = from.getInputStream();
-                                    OutputStream out = to.getOutputStream()) {
-                                in.transferTo(out);
-                            } catch (IOException _) {
-                                // One side ended; so does the other.
-                            } finally {
-                                hangUp(from, to);
-                            }
-                        });
+                .start(() -> {
+                    try (InputStream in = from.getInputStream();
+                            OutputStream out = to.getOutputStream()) {
+                        in.transferTo(out);
+                    } catch (IOException _) {
+                        // One side ended; so does the other.
+                    } finally {
+                        hangUp(from, to);
+                    }
+                });
     }
 
     private void hangUp(Socket... sockets) {

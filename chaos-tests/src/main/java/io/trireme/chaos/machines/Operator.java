@@ -78,14 +78,13 @@ public final class Operator {
                 server,
                 "is removed",
                 (connection, found) -> {
-                    found.ifPresent(
-                            member ->
-                                    connection
-                                            .cluster(CALL_LIMIT)
-                                            .memberRemove(
-                                                    MemberRemoveRequest.newBuilder()
-                                                            .setID(member.getID())
-                                                            .build()));
+                    found.ifPresent(member ->
+                            connection
+                                    .cluster(CALL_LIMIT)
+                                    .memberRemove(
+                                            MemberRemoveRequest.newBuilder()
+                                                    .setID(member.getID())
+                                                    .build()));
                     return found.isEmpty();
                 });
     }
@@ -114,14 +113,13 @@ public final class Operator {
                 "is a voter",
                 (connection, found) -> {
                     var learner = found.filter(Member::getIsLearner);
-                    learner.ifPresent(
-                            member ->
-                                    connection
-                                            .cluster(CALL_LIMIT)
-                                            .memberPromote(
-                                                    MemberPromoteRequest.newBuilder()
-                                                            .setID(member.getID())
-                                                            .build()));
+                    learner.ifPresent(member ->
+                            connection
+                                    .cluster(CALL_LIMIT)
+                                    .memberPromote(
+                                            MemberPromoteRequest.newBuilder()
+                                                    .setID(member.getID())
+                                                    .build()));
                     return found.isPresent() && learner.isEmpty();
                 });
     }

@@ -64,7 +64,8 @@ public final class ApiCaller implements AutoCloseable {
                 "/apis/rbac.authorization.k8s.io/v1/namespaces/" + namespace + "/rolebindings",
                 """
                 {"metadata":{"name":"tenant"},"roleRef":{"kind":"ClusterRole","name":"edit"},
-                 "subjects":[{"kind":"ServiceAccount","name":"tenant","namespace":"%s"}]}"""
+                 "subjects":[{"kind":"ServiceAccount","name":"tenant","namespace":"%s"}]}\
+                """
                         .formatted(namespace));
         var issued = create(accounts + "/tenant/token", "{\"spec\":{\"expirationSeconds\":86400}}");
         var tenant =

@@ -36,14 +36,16 @@ public final class Inputs {
     /** A Secret with a generated name and 500 KiB of random data, which does not compress. */
     public static String largeSecret() {
         return """
-               {"metadata":{"generateName":"release-"},"data":{"release":"%s"}}"""
+        {"metadata":{"generateName":"release-"},"data":{"release":"%s"}}\
+        """
                 .formatted(randomBase64(SECRET_BYTES));
     }
 
     /** A ConfigMap with a generated name and 1 KiB of data. */
     public static String smallConfigMap() {
         return """
-               {"metadata":{"generateName":"settings-"},"data":{"value":"%s"}}"""
+        {"metadata":{"generateName":"settings-"},"data":{"value":"%s"}}\
+        """
                 .formatted(randomBase64(768));
     }
 
@@ -54,11 +56,12 @@ public final class Inputs {
                         .mapToObj(i -> "\"f" + i + "\":" + FIELD)
                         .collect(Collectors.joining(","));
         return """
-               {"metadata":{"name":"thing%1$ds.%2$s"},
-                "spec":{"group":"%2$s","scope":"Namespaced",
-                 "names":{"plural":"thing%1$ds","kind":"Thing%1$d"},
-                 "versions":[{"name":"v1","served":true,"storage":true,"schema":{"openAPIV3Schema":
-                  {"type":"object","properties":{"spec":{"type":"object","properties":{%3$s}}}}}}]}}"""
+        {"metadata":{"name":"thing%1$ds.%2$s"},
+         "spec":{"group":"%2$s","scope":"Namespaced",
+          "names":{"plural":"thing%1$ds","kind":"Thing%1$d"},
+          "versions":[{"name":"v1","served":true,"storage":true,"schema":{"openAPIV3Schema":
+           {"type":"object","properties":{"spec":{"type":"object","properties":{%3$s}}}}}}]}}\
+        """
                 .formatted(number, group(number), fields);
     }
 

@@ -41,7 +41,8 @@ public final class SilentWebhook implements AutoCloseable {
                 "timeoutSeconds":10,"failurePolicy":"Fail",
                 "namespaceSelector":{"matchLabels":{"kubernetes.io/metadata.name":"%s"}},
                 "rules":[{"apiGroups":[""],"apiVersions":["v1"],"operations":["CREATE"],
-                          "resources":["configmaps"]}]"""
+                          "resources":["configmaps"]}]\
+                """
                         .formatted(namespace));
     }
 
@@ -59,7 +60,8 @@ public final class SilentWebhook implements AutoCloseable {
                 """
                 "timeoutSeconds":%d,"failurePolicy":"Ignore",
                 "rules":[{"apiGroups":["*"],"apiVersions":["*"],"operations":["*"],
-                          "resources":["leases","pods"]}]"""
+                          "resources":["leases","pods"]}]\
+                """
                         .formatted(timeout.toSeconds()));
     }
 
@@ -70,7 +72,8 @@ public final class SilentWebhook implements AutoCloseable {
                 """
                 {"metadata":{"name":"%s"},"webhooks":[{"name":"silent.example.test",
                  "clientConfig":{"url":"https://127.0.0.1:%d/review"},
-                 "sideEffects":"None","admissionReviewVersions":["v1"],%s}]}"""
+                 "sideEffects":"None","admissionReviewVersions":["v1"],%s}]}\
+                """
                         .formatted(name, listener.getLocalPort(), fields));
     }
 

@@ -28,11 +28,10 @@ final class CompactionHistory {
     CompactionHistory(List<StoreCall> all, RevisionOrder order) {
         this.calls =
                 all.stream()
-                        .filter(
-                                call ->
-                                        target(call) > 0
-                                                || call.failedWith(Failure.COMPACTED)
-                                                || call.failedWith(Failure.FUTURE_REVISION))
+                        .filter(call ->
+                                target(call) > 0
+                                        || call.failedWith(Failure.COMPACTED)
+                                        || call.failedWith(Failure.FUTURE_REVISION))
                         .toList();
         this.order = order;
         for (StoreCall call : calls) {

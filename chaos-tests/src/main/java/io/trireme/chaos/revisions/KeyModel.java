@@ -74,11 +74,8 @@ final class KeyModel {
         long limit = request.getLimit() == 0 ? found.size() : request.getLimit();
         found.stream()
                 .limit(limit)
-                .map(
-                        entry ->
-                                request.getKeysOnly()
-                                        ? entry.toBuilder().clearValue().build()
-                                        : entry)
+                .map(entry ->
+                        request.getKeysOnly() ? entry.toBuilder().clearValue().build() : entry)
                 .forEach(response::addKvs);
         return response.setMore(found.size() > limit).build();
     }

@@ -35,10 +35,9 @@ final class LeaseHistory {
         this.calls = calls;
         this.revocations =
                 calls.stream()
-                        .filter(
-                                call ->
-                                        call.request() instanceof LeaseRevokeRequest
-                                                && call.isAcknowledged())
+                        .filter(call ->
+                                call.request() instanceof LeaseRevokeRequest
+                                        && call.isAcknowledged())
                         .toList();
         this.log = log;
         this.order = order;
@@ -49,22 +48,16 @@ final class LeaseHistory {
     static Map<Long, LeaseHistory> of(List<StoreCall> calls, RevisionLog log, RevisionOrder order) {
         Map<Long, Long> lastUsed = new HashMap<>();
         log.changes()
-                .forEach(
-                        change ->
-                                lastUsed.put(change.event().getKv().getLease(), change.revision()));
+                .forEach(change ->
+                        lastUsed.put(change.event().getKv().getLease(), change.revision()));
         Map<Long, LeaseHistory> leases = new TreeMap<>();
         calls.stream()
                 .collect(Collectors.groupingBy(LeaseHistory::leaseOf))
-                .forEach(
-                        (id, own) ->
-                                leases.put(
-                                        id,
-                                        new LeaseHistory(
-                                                id,
-                                                own,
-                                                log,
-                                                order,
-                                                lastUsed.getOrDefault(id, 0L))));
+                .forEach((id, own) ->
+                        leases.put(
+                                id,
+                                new LeaseHistory(
+                                        id, own, log, order, lastUsed.getOrDefault(id, 0L))));
         return leases;
     }
 

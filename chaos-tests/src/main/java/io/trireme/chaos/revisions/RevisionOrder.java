@@ -41,14 +41,11 @@ final class RevisionOrder {
     List<String> violations() {
         return calls.stream()
                 .filter(call -> call.revisionBefore() < revisionMin(call.startNanos()))
-                .map(
-                        call ->
-                                "stale revision: %s began after %s"
-                                        .formatted(
-                                                call,
-                                                highestByEnd
-                                                        .lowerEntry(call.startNanos())
-                                                        .getValue()))
+                .map(call ->
+                        "stale revision: %s began after %s"
+                                .formatted(
+                                        call,
+                                        highestByEnd.lowerEntry(call.startNanos()).getValue()))
                 .toList();
     }
 

@@ -83,11 +83,9 @@ public record StoreCall(
             case DeleteRangeResponse delete -> delete.getDeleted() > 0;
             case TxnResponse transaction ->
                     transaction.getResponsesList().stream()
-                            .anyMatch(
-                                    part ->
-                                            part.hasResponsePut()
-                                                    || part.getResponseDeleteRange().getDeleted()
-                                                            > 0);
+                            .anyMatch(part ->
+                                    part.hasResponsePut()
+                                            || part.getResponseDeleteRange().getDeleted() > 0);
             default -> false;
         };
     }

@@ -119,20 +119,17 @@ final class StrictSerializability {
     private static Message withoutHeaders(Message message) {
         var copy = message.newBuilderForType();
         message.getAllFields()
-                .forEach(
-                        (field, value) -> {
-                            switch (value) {
-                                case ResponseHeader _ -> {}
-                                case Message part -> copy.setField(field, withoutHeaders(part));
-                                case List<?> parts when message instanceof TxnResponse ->
-                                        parts.forEach(
-                                                part ->
-                                                        copy.addRepeatedField(
-                                                                field,
-                                                                withoutHeaders((Message) part)));
-                                default -> copy.setField(field, value);
-                            }
-                        });
+                .forEach((field, value) -> {
+                    switch (value) {
+                        case ResponseHeader _ -> {}
+                        case Message part -> copy.setField(field, withoutHeaders(part));
+                        case List<?> parts when message instanceof TxnResponse ->
+                                parts.forEach(part ->
+                                        copy.addRepeatedField(
+                                                field, withoutHeaders((Message) part)));
+                        default -> copy.setField(field, value);
+                    }
+                });
         return copy.build();
     }
 }

@@ -23,10 +23,9 @@ final class UnknownWrites {
     UnknownWrites(List<StoreCall> calls, RevisionLog log, RevisionOrder order) {
         this.writes =
                 calls.stream()
-                        .filter(
-                                call ->
-                                        call.failedWith(Failure.UNKNOWN)
-                                                && KeyModel.accepts(call.request()))
+                        .filter(call ->
+                                call.failedWith(Failure.UNKNOWN)
+                                        && KeyModel.accepts(call.request()))
                         .toList();
         this.log = log;
         this.order = order;

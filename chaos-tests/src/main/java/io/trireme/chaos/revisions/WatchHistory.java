@@ -16,11 +16,8 @@ public record WatchHistory(String watcher, List<Event> events) {
     /** All changes that the watcher received. */
     public List<Change> changes() {
         return events.stream()
-                .flatMap(
-                        event ->
-                                event instanceof Told(var changes)
-                                        ? changes.stream()
-                                        : Stream.empty())
+                .flatMap(event ->
+                        event instanceof Told(var changes) ? changes.stream() : Stream.empty())
                 .toList();
     }
 

@@ -42,24 +42,24 @@ final class ContainerImageIT {
             String left =
                     runner.shell(
                             """
-                export HOME=/run KUBECONFIG=/run/kubeconfig no_proxy='*' NO_PROXY='*'
-                curl -fsS -o $KUBECONFIG http://%s:8080/kubeconfig
-                {
-                  kubectl create namespace shop
-                  kubectl -n shop create deployment web --image=web --replicas=3
-                  kubectl -n shop rollout status deployment web
-                  kubectl -n shop create token default >/dev/null
-                              kubectl delete namespace shop
-                } >&2
-                kubectl get nodes,pods --all-namespaces -o name
-                """
+                            export HOME=/run KUBECONFIG=/run/kubeconfig no_proxy='*' NO_PROXY='*'
+                            curl -fsS -o $KUBECONFIG http://%s:8080/kubeconfig
+                            {
+                              kubectl create namespace shop
+                              kubectl -n shop create deployment web --image=web --replicas=3
+                              kubectl -n shop rollout status deployment web
+                              kubectl -n shop create token default >/dev/null
+                                          kubectl delete namespace shop
+                            } >&2
+                            kubectl get nodes,pods --all-namespaces -o name
+                            """
                                     .formatted(ImageRunner.HOST));
             assertEquals("node/node-1\nnode/node-2\nnode/node-3\n", left);
             runner.shell(
                     """
-                ctr tasks exec --exec-id=licenses service sh -c 'cat /usr/share/doc/libc6/copyright \\
-                  /opt/trireme/NOTICE.md /opt/trireme/runtime/legal/java.base/LICENSE /opt/trireme/share/licenses/ratis*/*'
-                """);
+                    ctr tasks exec --exec-id=licenses service sh -c 'cat /usr/share/doc/libc6/copyright \\
+                      /opt/trireme/NOTICE.md /opt/trireme/runtime/legal/java.base/LICENSE /opt/trireme/share/licenses/ratis*/*'
+                    """);
 
             runner.shell("ctr tasks kill service");
             container.await(LIMIT).requireSuccess();

@@ -57,12 +57,12 @@ final class LifeIT {
     void rotationSurvivesAPowerCutOfAllServersAndALostBucket() throws Exception {
         String plan =
                 """
-    servers 3
-    round
-      rotate-ca
-      bucket-down at=3s for=4s
-      power-cut on=1,2,3 at=5s for=1s
-    """;
+                servers 3
+                round
+                  rotate-ca
+                  bucket-down at=3s for=4s
+                  power-cut on=1,2,3 at=5s for=1s
+                """;
         start("short", List.of(replay(plan)))
                 .assertEnds(
                         0,

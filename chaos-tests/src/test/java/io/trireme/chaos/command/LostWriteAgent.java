@@ -63,13 +63,12 @@ public final class LostWriteAgent implements ClassFileTransformer {
             return null;
         }
         var rewrite =
-                MethodTransform.transformingCode(
-                        (code, element) -> {
-                            if (element instanceof ReturnInstruction) {
-                                replaceQuery(code);
-                            }
-                            code.with(element);
-                        });
+                MethodTransform.transformingCode((code, element) -> {
+                    if (element instanceof ReturnInstruction) {
+                        replaceQuery(code);
+                    }
+                    code.with(element);
+                });
         return ClassFile.of()
                 .transformClass(
                         ClassFile.of().parse(bytes),

@@ -95,11 +95,10 @@ public final class Browser implements AutoCloseable {
                 .map(directory -> Path.of(directory, program))
                 .filter(Files::isExecutable)
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new AssertionError(
-                                        "%s is missing: install %s, or run ./trireme test"
-                                                .formatted(program, debianPackage)))
+                .orElseThrow(() ->
+                        new AssertionError(
+                                "%s is missing: install %s, or run ./trireme test"
+                                        .formatted(program, debianPackage)))
                 .toString();
     }
 

@@ -172,10 +172,9 @@ final class FaultCluster implements BeforeAllCallback, AfterEachCallback, AfterA
         await().atMost(REPAIR_LIMIT)
                 .pollInterval(Duration.ofMillis(10))
                 .failFast(server + " exited", () -> !cluster.isRunning(server))
-                .until(
-                        () ->
-                                Files.exists(record)
-                                        && Files.readString(record).matches("(?s)" + start + ".*"));
+                .until(() ->
+                        Files.exists(record)
+                                && Files.readString(record).matches("(?s)" + start + ".*"));
     }
 
     /** Reads the record beside the data directory, which a wipe or a power cut does not reach. */

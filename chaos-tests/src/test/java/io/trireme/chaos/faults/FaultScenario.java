@@ -124,11 +124,9 @@ final class FaultScenario implements AutoCloseable {
     private void awaitAnswers(long since) {
         await("answers")
                 .atMost(LIMIT)
-                .until(
-                        () ->
-                                Outages.untilAnswer(flat(workload.writes()), since).isPresent()
-                                        && Outages.untilAnswer(flat(workload.reads()), since)
-                                                .isPresent());
+                .until(() ->
+                        Outages.untilAnswer(flat(workload.writes()), since).isPresent()
+                                && Outages.untilAnswer(flat(workload.reads()), since).isPresent());
     }
 
     void awaitWrites(long since) {

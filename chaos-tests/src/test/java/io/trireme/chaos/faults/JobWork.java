@@ -34,20 +34,20 @@ final class JobWork implements ControllerWork {
 
     private String manifest() {
         return """
-               apiVersion: batch/v1
-               kind: Job
-               metadata: {name: %s}
-               spec:
-                 completionMode: Indexed
-                 completions: %d
-                 parallelism: %d
-                 template:
-                   metadata:
-                     annotations: {hollow.trireme.io/run-ms: "%d"}
-                   spec:
-                     restartPolicy: Never
-                     containers: [{name: main, image: "example.test/count:1"}]
-               """
+        apiVersion: batch/v1
+        kind: Job
+        metadata: {name: %s}
+        spec:
+          completionMode: Indexed
+          completions: %d
+          parallelism: %d
+          template:
+            metadata:
+              annotations: {hollow.trireme.io/run-ms: "%d"}
+            spec:
+              restartPolicy: Never
+              containers: [{name: main, image: "example.test/count:1"}]
+        """
                 .formatted(job, COMPLETIONS, PARALLELISM, podTime.toMillis());
     }
 

@@ -28,10 +28,9 @@ record PatientKubectl(Kubectl kubectl) {
     private void apply(String input, String... arguments) {
         await().atMost(LIMIT)
                 .pollDelay(Duration.ZERO)
-                .untilAsserted(
-                        () ->
-                                kubectl.withLimit(TRY_LIMIT)
-                                        .runWithInput(input, arguments)
-                                        .requireSuccess());
+                .untilAsserted(() ->
+                        kubectl.withLimit(TRY_LIMIT)
+                                .runWithInput(input, arguments)
+                                .requireSuccess());
     }
 }

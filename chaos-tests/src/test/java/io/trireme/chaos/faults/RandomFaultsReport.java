@@ -89,22 +89,18 @@ final class RandomFaultsReport {
                 "| fault | times | no write for (median) | (max) | one client waited | unknown |"
                         + " refused |");
         lines.add("|---|---|---|---|---|---|---|");
-        seen.forEach(
-                (kind, all) ->
-                        lines.add(
-                                "| %s | %d | %s | %s | %s | %d | %d |"
-                                        .formatted(
-                                                kind.words(),
-                                                all.size(),
-                                                FaultScenario.seconds(
-                                                        median(
-                                                                all.stream()
-                                                                        .map(Seen::writesOut)
-                                                                        .toList())),
-                                                max(all.stream().map(Seen::writesOut).toList()),
-                                                max(all.stream().map(Seen::oneClient).toList()),
-                                                all.stream().mapToLong(Seen::unknown).sum(),
-                                                all.stream().mapToLong(Seen::refused).sum())));
+        seen.forEach((kind, all) ->
+                lines.add(
+                        "| %s | %d | %s | %s | %s | %d | %d |"
+                                .formatted(
+                                        kind.words(),
+                                        all.size(),
+                                        FaultScenario.seconds(
+                                                median(all.stream().map(Seen::writesOut).toList())),
+                                        max(all.stream().map(Seen::writesOut).toList()),
+                                        max(all.stream().map(Seen::oneClient).toList()),
+                                        all.stream().mapToLong(Seen::unknown).sum(),
+                                        all.stream().mapToLong(Seen::refused).sum())));
     }
 
     private void addRounds(List<String> lines) {

@@ -20,19 +20,19 @@ record RolloutWork(PatientKubectl kubectl, String namespace) implements Controll
 
     private static String manifest(int round) {
         return """
-               apiVersion: apps/v1
-               kind: Deployment
-               metadata: {name: web}
-               spec:
-                 replicas: %d
-                 minReadySeconds: 1
-                 strategy: {rollingUpdate: {maxSurge: %d, maxUnavailable: %d}}
-                 selector: {matchLabels: {app: web}}
-                 template:
-                   metadata: {labels: {app: web}}
-                   spec:
-                     containers: [{name: main, image: "example.test/web:%d"}]
-               """
+        apiVersion: apps/v1
+        kind: Deployment
+        metadata: {name: web}
+        spec:
+          replicas: %d
+          minReadySeconds: 1
+          strategy: {rollingUpdate: {maxSurge: %d, maxUnavailable: %d}}
+          selector: {matchLabels: {app: web}}
+          template:
+            metadata: {labels: {app: web}}
+            spec:
+              containers: [{name: main, image: "example.test/web:%d"}]
+        """
                 .formatted(REPLICAS, SURGE, UNAVAILABLE, round);
     }
 

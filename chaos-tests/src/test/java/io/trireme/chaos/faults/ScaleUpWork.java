@@ -30,19 +30,19 @@ final class ScaleUpWork implements ControllerWork {
 
     private String manifest() {
         return """
-               apiVersion: apps/v1
-               kind: StatefulSet
-               metadata: {name: %1$s}
-               spec:
-                 replicas: 1
-                 serviceName: %1$s
-                 selector: {matchLabels: {app: %1$s}}
-                 template:
-                   metadata: {labels: {app: %1$s}}
-                   spec:
-                     terminationGracePeriodSeconds: 1
-                     containers: [{name: main, image: "example.test/db:1"}]
-               """
+        apiVersion: apps/v1
+        kind: StatefulSet
+        metadata: {name: %1$s}
+        spec:
+          replicas: 1
+          serviceName: %1$s
+          selector: {matchLabels: {app: %1$s}}
+          template:
+            metadata: {labels: {app: %1$s}}
+            spec:
+              terminationGracePeriodSeconds: 1
+              containers: [{name: main, image: "example.test/db:1"}]
+        """
                 .formatted(set);
     }
 

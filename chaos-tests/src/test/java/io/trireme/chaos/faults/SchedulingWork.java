@@ -39,18 +39,18 @@ final class SchedulingWork implements ControllerWork {
     private record Replicas(String name, int count, int fitting, int cpus, String podSpec) {
         String manifest() {
             return """
-                   apiVersion: apps/v1
-                   kind: Deployment
-                   metadata: {name: %1$s}
-                   spec:
-                     replicas: %2$d
-                     strategy: {type: Recreate}
-                     selector: {matchLabels: {app: %1$s}}
-                     template:
-                       metadata: {labels: {app: %1$s}}
-                       spec: {%4$s terminationGracePeriodSeconds: 2, containers: [
-                         {name: main, image: "example.test/main:1", resources: {requests: {cpu: "%3$d"}}}]}
-                   """
+            apiVersion: apps/v1
+            kind: Deployment
+            metadata: {name: %1$s}
+            spec:
+              replicas: %2$d
+              strategy: {type: Recreate}
+              selector: {matchLabels: {app: %1$s}}
+              template:
+                metadata: {labels: {app: %1$s}}
+                spec: {%4$s terminationGracePeriodSeconds: 2, containers: [
+                  {name: main, image: "example.test/main:1", resources: {requests: {cpu: "%3$d"}}}]}
+            """
                     .formatted(name, count, cpus, podSpec);
         }
 
@@ -104,11 +104,10 @@ final class SchedulingWork implements ControllerWork {
     @Override
     public boolean done(ObjectHistory history) {
         return wanted.stream()
-                .allMatch(
-                        one ->
-                                history.find("apps/deployments", namespace, one.name())
-                                        .filter(one::isReachedBy)
-                                        .isPresent());
+                .allMatch(one ->
+                        history.find("apps/deployments", namespace, one.name())
+                                .filter(one::isReachedBy)
+                                .isPresent());
     }
 
     @Override

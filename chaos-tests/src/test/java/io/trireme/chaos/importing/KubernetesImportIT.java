@@ -132,7 +132,8 @@ final class KubernetesImportIT {
                 """
                 {apiVersion: example.com/v1, kind: Widget, metadata: {name: a}, spec: {free: {big: 9007199254740993, half: 0.5}}}
                 ---
-                {apiVersion: example.com/v1, kind: Node, metadata: {name: b}, rack: r1}""");
+                {apiVersion: example.com/v1, kind: Node, metadata: {name: b}, rack: r1}\
+                """);
         createMirrorPod(old.apiServerCommand());
         createMirrorPod(old.controllerManagerCommand());
         Path large = Files.writeString(directory.resolve("large"), "x".repeat(900_000));
@@ -170,7 +171,8 @@ final class KubernetesImportIT {
                         apiVersion: v1
                         kind: Pod
                         metadata: {name: %1$s-old-1, labels: {component: %1$s}, annotations: {kubernetes.io/config.mirror: a}}
-                        spec: {nodeName: old-1, containers: [{name: a, image: example.invalid/a, command: %2$s}]}"""
+                        spec: {nodeName: old-1, containers: [{name: a, image: example.invalid/a, command: %2$s}]}\
+                        """
                                 .formatted(command.getFirst(), JSON.writeValueAsString(command)),
                         "create",
                         "-f-")
@@ -194,19 +196,18 @@ final class KubernetesImportIT {
     void objectsAreEqual() {
         var missing = new TreeSet<String>();
         var unchangedKinds = new TreeSet<String>();
-        before.forEach(
-                (name, old) -> {
-                    ObjectNode found = after.get(name);
-                    if (found == null || !uid(found).equals(uid(old))) {
-                        missing.add(name);
-                    } else if (revision(found) == revision(old)) {
-                        assertEquals(old, found, name);
-                        unchangedKinds.add(old.path("kind").asString());
-                    } else {
-                        assertTrue(revision(found) > fromSnapshot.path("revision").asLong(), name);
-                        assertRewriteIsHarmless(name, old, found);
-                    }
-                });
+        before.forEach((name, old) -> {
+            ObjectNode found = after.get(name);
+            if (found == null || !uid(found).equals(uid(old))) {
+                missing.add(name);
+            } else if (revision(found) == revision(old)) {
+                assertEquals(old, found, name);
+                unchangedKinds.add(old.path("kind").asString());
+            } else {
+                assertTrue(revision(found) > fromSnapshot.path("revision").asLong(), name);
+                assertRewriteIsHarmless(name, old, found);
+            }
+        });
         missing.removeIf(name -> name.matches("APIService /v.*|Lease kube-system/apiserver-.*"));
         assertEquals(
                 Set.of(
@@ -360,10 +361,9 @@ final class KubernetesImportIT {
     private static Set<String> templateHashes(List<ObjectNode> pods) {
         return pods.stream()
                 .map(pod -> pod.at("/metadata/labels"))
-                .map(
-                        labels ->
-                                labels.path("pod-template-hash").asString("")
-                                        + labels.path("controller-revision-hash").asString(""))
+                .map(labels ->
+                        labels.path("pod-template-hash").asString("")
+                                + labels.path("controller-revision-hash").asString(""))
                 .collect(Collectors.toSet());
     }
 

@@ -77,7 +77,8 @@ public final class OldCluster implements AutoCloseable {
                         etcd --name=old --data-dir=etcd --listen-client-urls=%1$s --advertise-client-urls=%1$s
                         --listen-peer-urls=%2$s --initial-advertise-peer-urls=%2$s --initial-cluster=old=%2$s
                         --client-cert-auth --trusted-ca-file=pki/etcd/ca.crt
-                        --cert-file=pki/etcd/server.crt --key-file=pki/etcd/server.key"""
+                        --cert-file=pki/etcd/server.crt --key-file=pki/etcd/server.key\
+                        """
                                 .formatted(etcdUrl, peerUrl)));
         start(apiServerCommand());
         Kubectl admin = kubectl("admin");
@@ -95,7 +96,8 @@ public final class OldCluster implements AutoCloseable {
                 --client-ca-file=pki/ca.crt --requestheader-client-ca-file=pki/front-proxy-ca.crt
                 --authorization-mode=Node,RBAC --encryption-provider-config=encryption.yaml
                 --service-account-issuer=https://issuer.shop.test --service-account-key-file=pki/sa.pub
-                --service-account-signing-key-file=pki/sa.key --service-cluster-ip-range=10.96.0.0/12"""
+                --service-account-signing-key-file=pki/sa.key --service-cluster-ip-range=10.96.0.0/12\
+                """
                         .formatted(apiPort, etcdUrl));
     }
 
@@ -106,7 +108,8 @@ public final class OldCluster implements AutoCloseable {
                 kube-controller-manager --kubeconfig=admin.conf --secure-port=0 --bind-address=127.0.0.1
                 --controllers=*,-node-lifecycle-controller --root-ca-file=pki/ca.crt
                 --service-account-private-key-file=pki/sa.key --allocate-node-cidrs=true
-                --cluster-cidr=10.200.0.0/16 --node-cidr-mask-size=25""");
+                --cluster-cidr=10.200.0.0/16 --node-cidr-mask-size=25\
+                """);
     }
 
     /** A kubectl with a client certificate of the old CA. */

@@ -165,10 +165,8 @@ final class AgentUpgradeIT {
         namespace.client().pods().delete();
 
         for (String node : NODES) {
-            await().untilAsserted(
-                            () ->
-                                    assertEquals(
-                                            List.of(), nodes.containers(node, namespace.name())));
+            await().untilAsserted(() ->
+                    assertEquals(List.of(), nodes.containers(node, namespace.name())));
         }
     }
 

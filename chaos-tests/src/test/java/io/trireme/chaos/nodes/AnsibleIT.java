@@ -63,13 +63,13 @@ final class AnsibleIT {
                 CONTROLLER,
                 "/root/ansible/group_vars/all.yaml",
                 """
-    ansible_user: root
-    ansible_pipelining: true
-    ansible_python_interpreter: /usr/bin/python3
-    ansible_ssh_common_args: -o StrictHostKeyChecking=accept-new -o UserKnownHostsFile=/dev/null
-    trireme_server_options: {timeout: 10m, set: {pod-network: wireguard}, %1$s}
-    trireme_worker_options: {timeout: 10m, %1$s}
-    """
+                ansible_user: root
+                ansible_pipelining: true
+                ansible_python_interpreter: /usr/bin/python3
+                ansible_ssh_common_args: -o StrictHostKeyChecking=accept-new -o UserKnownHostsFile=/dev/null
+                trireme_server_options: {timeout: 10m, set: {pod-network: wireguard}, %1$s}
+                trireme_worker_options: {timeout: 10m, %1$s}
+                """
                         .formatted(CloudMachines.NO_EVICTION));
         String key =
                 cloud.type(

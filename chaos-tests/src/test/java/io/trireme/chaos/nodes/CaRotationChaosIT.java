@@ -113,11 +113,8 @@ final class CaRotationChaosIT {
 
         await().until(() -> readiness(cluster).equals("True True"));
         assertEquals(uid, get(cluster.kubectl(), "node/node-2", "{.metadata.uid}"));
-        await().until(
-                        () ->
-                                cluster.kubectl()
-                                        .run("get", "--raw=/api/v1/nodes/node-2/proxy/healthz")
-                                        .success());
+        await().until(() ->
+                cluster.kubectl().run("get", "--raw=/api/v1/nodes/node-2/proxy/healthz").success());
         cluster.trireme("store backup", directory.resolve("after.backup").toString())
                 .requireSuccess();
         Files.copy(cluster.admin().ca(), directory.resolve("new-ca.crt"));
@@ -133,13 +130,12 @@ final class CaRotationChaosIT {
             command.awaitProgress("waiting for node-1", LIMIT);
             cluster.trireme("operation pause").requireSuccess();
             cluster.resume("node-1-agent");
-            await().until(
-                            () ->
-                                    get(
-                                                    cluster.kubectl(),
-                                                    "node/node-1",
-                                                    "{.metadata.annotations.trireme\\.io/trust}")
-                                            .matches("[0-9a-f]{16}"));
+            await().until(() ->
+                    get(
+                                    cluster.kubectl(),
+                                    "node/node-1",
+                                    "{.metadata.annotations.trireme\\.io/trust}")
+                            .matches("[0-9a-f]{16}"));
             cluster.trireme("operation abort").requireSuccess();
             assertEquals(1, command.await(LIMIT).exit());
         }

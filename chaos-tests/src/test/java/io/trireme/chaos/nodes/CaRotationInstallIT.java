@@ -63,13 +63,12 @@ final class CaRotationInstallIT {
             assertEquals(
                     uid, succeed(FIRST, "kubectl get node node-3 -o jsonpath={.metadata.uid}"));
             for (String node : List.of(FIRST, WORKER)) {
-                await().until(
-                                () ->
-                                        machines.type(
-                                                        FIRST,
-                                                        "kubectl get --raw /api/v1/nodes/%s/proxy/healthz"
-                                                                .formatted(node))
-                                                .success());
+                await().until(() ->
+                        machines.type(
+                                        FIRST,
+                                        "kubectl get --raw /api/v1/nodes/%s/proxy/healthz"
+                                                .formatted(node))
+                                .success());
             }
         }
     }

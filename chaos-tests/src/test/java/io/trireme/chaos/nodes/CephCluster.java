@@ -122,7 +122,8 @@ final class CephCluster implements AutoCloseable {
                 nft 'table ip partition {
                   chain input { type filter hook input priority 0; %s drop; }
                   chain output { type filter hook output priority 0; %s drop; }
-                }'"""
+                }'\
+                """
                         .formatted(incoming, outgoing));
     }
 

@@ -282,12 +282,8 @@ final class CephFailoverIT {
                 worker.boot();
             }
         }
-        await().untilAsserted(
-                        () ->
-                                assertEquals(
-                                        "",
-                                        cluster.succeed(
-                                                "kubectl get nodes -o 'jsonpath={..taints}'")));
+        await().untilAsserted(() ->
+                assertEquals("", cluster.succeed("kubectl get nodes -o 'jsonpath={..taints}'")));
         for (UmlMachine worker : cluster.workers()) {
             // Forget the resets: a node that has had three in a row guards nothing for an hour.
             worker.succeed("rm -f /var/lib/trireme-agent/kubelet/fence-resets");

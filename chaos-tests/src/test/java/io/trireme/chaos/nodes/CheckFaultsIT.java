@@ -151,16 +151,15 @@ final class CheckFaultsIT {
                                 trireme,
                                 "check",
                                 "--dir=" + nodes.cluster().folder())) {
-            await().until(
-                            () ->
-                                    nodes.client()
-                                                    .pods()
-                                                    .inAnyNamespace()
-                                                    .withLabel("trireme.io/check")
-                                                    .list()
-                                                    .getItems()
-                                                    .size()
-                                            == 4);
+            await().until(() ->
+                    nodes.client()
+                                    .pods()
+                                    .inAnyNamespace()
+                                    .withLabel("trireme.io/check")
+                                    .list()
+                                    .getItems()
+                                    .size()
+                            == 4);
 
             Programs.HOST.output("sh", "-c", "kill -INT " + check.pid());
 

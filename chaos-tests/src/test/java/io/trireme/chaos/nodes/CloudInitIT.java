@@ -90,10 +90,8 @@ final class CloudInitIT {
 
     private void cutPowerDuringSetup(String server) throws Exception {
         await().atMost(CloudMachines.LIMIT)
-                .until(
-                        () ->
-                                Files.exists(
-                                        cloud.machines().file(server, "/etc/trireme/server.yaml")));
+                .until(() ->
+                        Files.exists(cloud.machines().file(server, "/etc/trireme/server.yaml")));
         cloud.machines().cutPower(server);
         cloud.machines().bootWithFailures(server);
     }
@@ -139,11 +137,9 @@ final class CloudInitIT {
     private void awaitSetUp(String machine) {
         await("the setup of " + machine)
                 .atMost(CloudMachines.LIMIT)
-                .until(
-                        () ->
-                                Files.notExists(
-                                        cloud.machines()
-                                                .file(machine, "/etc/trireme-setup/secret")));
+                .until(() ->
+                        Files.notExists(
+                                cloud.machines().file(machine, "/etc/trireme-setup/secret")));
     }
 
     private void awaitLog(String machine, String text) {

@@ -41,11 +41,10 @@ final class ControlPlaneOutageIT {
         }
         await().during(OUTAGE)
                 .atMost(OUTAGE.plus(TestNamespace.LIMIT))
-                .until(
-                        () -> {
-                            load.requireNoLoss();
-                            return true;
-                        });
+                .until(() -> {
+                    load.requireNoLoss();
+                    return true;
+                });
         nodes.cluster().restart();
         try (var other = TestNamespace.create(nodes)) {
             RealNodes.NAMES.forEach(node -> other.run(node, node, "sleep 3600"));

@@ -83,12 +83,11 @@ final class CsiIT {
             namespace.awaitReady("user");
             await().until(() -> namespace.lines(NODE, "file").equals(List.of("written")));
             assertEquals(Map.of("user", "me"), driver.published.getFirst().getSecretsMap());
-            await().until(
-                            () ->
-                                    claim.require()
-                                            .getStatus()
-                                            .getCapacity()
-                                            .equals(Map.of("storage", new Quantity("2Gi"))));
+            await().until(() ->
+                    claim.require()
+                            .getStatus()
+                            .getCapacity()
+                            .equals(Map.of("storage", new Quantity("2Gi"))));
             assertEquals(
                     namespace.name(),
                     namespace.kubectl(

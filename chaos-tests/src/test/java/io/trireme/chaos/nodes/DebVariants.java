@@ -22,7 +22,8 @@ record DebVariants(Path deb, Path directory) {
                 "next",
                 """
                 sed -i '/^\\[Service\\]/a Environment=VARIANT=next' \
-                  lib/systemd/system/trireme-server.service opt/trireme/share/systemd/trireme-server.service""");
+                  lib/systemd/system/trireme-server.service opt/trireme/share/systemd/trireme-server.service\
+                """);
     }
 
     /** Its unit passes an unknown key, so going back has to restore the unit too. */
@@ -31,7 +32,8 @@ record DebVariants(Path deb, Path directory) {
                 "dead",
                 """
                 sed -i '/^ExecStart=/s/$/ --no-such-key=1/' \
-                  lib/systemd/system/trireme-server.service opt/trireme/share/systemd/trireme-server.service""");
+                  lib/systemd/system/trireme-server.service opt/trireme/share/systemd/trireme-server.service\
+                """);
     }
 
     /** It is a healthy follower, and as the leader it fails every proposal. */
@@ -41,15 +43,14 @@ record DebVariants(Path deb, Path directory) {
                 var out = new ZipOutputStream(Files.newOutputStream(jar))) {
             var failure = ClassDesc.of(IOException.class.getName());
             CodeTransform throwing =
-                    CodeTransform.endHandler(
-                            code ->
-                                    code.new_(failure)
-                                            .dup()
-                                            .invokespecial(
-                                                    failure,
-                                                    ConstantDescs.INIT_NAME,
-                                                    ConstantDescs.MTD_void)
-                                            .athrow());
+                    CodeTransform.endHandler(code ->
+                            code.new_(failure)
+                                    .dup()
+                                    .invokespecial(
+                                            failure,
+                                            ConstantDescs.INIT_NAME,
+                                            ConstantDescs.MTD_void)
+                                    .athrow());
             CodeTransform dropping = (_, _) -> {};
             out.putNextEntry(new ZipEntry(STATE_MACHINE));
             out.write(
@@ -72,7 +73,8 @@ record DebVariants(Path deb, Path directory) {
                 """
                 rm -r opt/trireme/runtime opt/trireme/lib/aot opt/trireme/lib/*.jar
                 sed -i 's/^Architecture:.*/Architecture: riscv64/' DEBIAN/control
-                sed -i 's/^architecture=.*/architecture=riscv64/' opt/trireme/lib/build.properties""");
+                sed -i 's/^architecture=.*/architecture=riscv64/' opt/trireme/lib/build.properties\
+                """);
     }
 
     Path cutOff() throws IOException, InterruptedException {

@@ -149,11 +149,10 @@ final class EncryptedNetworkIT {
         String web = namespace.pod("web").getStatus().getPodIP();
         String saved = "cd /var/lib/trireme/agent/saved-state; zcat -f $(find . -type f)";
         await().ignoreExceptions()
-                .until(
-                        () -> {
-                            String state = nodes.on("node-1").output("sh", "-c", saved);
-                            return state.contains('"' + web + '"') && state.contains("nslookup");
-                        });
+                .until(() -> {
+                    String state = nodes.on("node-1").output("sh", "-c", saved);
+                    return state.contains('"' + web + '"') && state.contains("nslookup");
+                });
         nodes.onGateway()
                 .output(
                         "nft",
@@ -204,12 +203,11 @@ final class EncryptedNetworkIT {
     /** Waits for new calls through DNS, the Service and the policy. */
     private static void awaitCalls() throws IOException {
         int before = namespace.lines("node-1", "client").size();
-        await().until(
-                        () ->
-                                namespace.lines("node-1", "client").stream()
-                                                .skip(before)
-                                                .filter(PLANTED::equals)
-                                                .count()
-                                        >= 5);
+        await().until(() ->
+                namespace.lines("node-1", "client").stream()
+                                .skip(before)
+                                .filter(PLANTED::equals)
+                                .count()
+                        >= 5);
     }
 }

@@ -57,14 +57,13 @@ final class ExampleApplicationIT {
         String calls =
                 "for i in $(seq 50); do wget -qO- http://web.%s.svc.cluster.local; done"
                         .formatted(namespace.name());
-        await().untilAsserted(
-                        () ->
-                                assertEquals(
-                                        greetings,
-                                        namespace
-                                                .exec("client", "sh", "-c", calls)
-                                                .lines()
-                                                .collect(Collectors.toSet())));
+        await().untilAsserted(() ->
+                assertEquals(
+                        greetings,
+                        namespace
+                                .exec("client", "sh", "-c", calls)
+                                .lines()
+                                .collect(Collectors.toSet())));
         assertEquals(
                 Set.of(
                         "nameserver 10.96.0.10",
@@ -92,17 +91,15 @@ final class ExampleApplicationIT {
             String[] arguments =
                     Stream.of(command.split(" +"))
                             .skip(1)
-                            .map(
-                                    word ->
-                                            word.endsWith(".yaml")
-                                                    ? script.resolveSibling(word).toString()
-                                                    : word)
+                            .map(word ->
+                                    word.endsWith(".yaml")
+                                            ? script.resolveSibling(word).toString()
+                                            : word)
                             .toArray(String[]::new);
-            await().untilAsserted(
-                            () -> {
-                                var result = namespace.kubectl().run(arguments);
-                                assertEquals(0, result.exit(), result::describe);
-                            });
+            await().untilAsserted(() -> {
+                var result = namespace.kubectl().run(arguments);
+                assertEquals(0, result.exit(), result::describe);
+            });
         }
     }
 

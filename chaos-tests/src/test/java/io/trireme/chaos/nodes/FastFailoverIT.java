@@ -47,19 +47,9 @@ final class FastFailoverIT {
         cluster = nodes.cluster();
         namespace = TestNamespace.create(nodes);
         namespace.createExample();
-        await().until(
-                        () ->
-                                nodes
-                                        .client()
-                                        .leases()
-                                        .inNamespace("kube-node-lease")
-                                        .list()
-                                        .getItems()
-                                        .stream()
-                                        .allMatch(
-                                                lease ->
-                                                        lease.getSpec().getLeaseDurationSeconds()
-                                                                == 8));
+        await().until(() ->
+                nodes.client().leases().inNamespace("kube-node-lease").list().getItems().stream()
+                        .allMatch(lease -> lease.getSpec().getLeaseDurationSeconds() == 8));
     }
 
     @AfterAll

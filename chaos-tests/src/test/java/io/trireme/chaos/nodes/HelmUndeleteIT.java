@@ -39,16 +39,14 @@ final class HelmUndeleteIT {
         namespace.exec(POD, "sh", "-c", "echo 42 orders >/data/orders");
         String address = serviceAddress();
         namespace.kubectl("delete", "namespace", namespace.name());
-        await().until(
-                        () ->
-                                nodes.client().persistentVolumes().list().getItems().stream()
-                                        .noneMatch(
-                                                volume ->
-                                                        volume.getSpec().getClaimRef() != null
-                                                                && volume.getSpec()
-                                                                        .getClaimRef()
-                                                                        .getNamespace()
-                                                                        .equals(namespace.name())));
+        await().until(() ->
+                nodes.client().persistentVolumes().list().getItems().stream()
+                        .noneMatch(volume ->
+                                volume.getSpec().getClaimRef() != null
+                                        && volume.getSpec()
+                                                .getClaimRef()
+                                                .getNamespace()
+                                                .equals(namespace.name())));
         nodes.cluster().trireme("down").requireSuccess();
         nodes.cluster().restart();
 
@@ -83,17 +81,10 @@ final class HelmUndeleteIT {
     private void assertServes(String environment) throws Exception {
         namespace.awaitReady(POD);
         assertEquals(environment, namespace.exec(POD, "sh", "-c", "echo $GREETING $PASSWORD"));
-        await().untilAsserted(
-                        () ->
-                                assertEquals(
-                                        "42 orders",
-                                        namespace.exec(
-                                                POD,
-                                                "timeout",
-                                                "5",
-                                                "wget",
-                                                "-qO-",
-                                                "http://shop/orders")));
+        await().untilAsserted(() ->
+                assertEquals(
+                        "42 orders",
+                        namespace.exec(POD, "timeout", "5", "wget", "-qO-", "http://shop/orders")));
     }
 
     private String helm(String... arguments) throws IOException, InterruptedException {

@@ -127,13 +127,9 @@ final class ImageSourcesIT {
         awaitNodeEvent("node-2", "ImageArchiveFailed", "wrong diff id");
         createPod("damaged", "node-2", image, "Never", "");
 
-        await().until(
-                        () ->
-                                has(namespace.events("damaged"), "Failed", "wrong diff id")
-                                        || has(
-                                                namespace.events("damaged"),
-                                                "ErrImageNeverPull",
-                                                image));
+        await().until(() ->
+                has(namespace.events("damaged"), "Failed", "wrong diff id")
+                        || has(namespace.events("damaged"), "ErrImageNeverPull", image));
     }
 
     @Tag("add-ons")
@@ -229,15 +225,15 @@ final class ImageSourcesIT {
     private void createPod(String name, String node, String image, String policy, String secret) {
         namespace.create(
                 """
-    apiVersion: v1
-    kind: Pod
-    metadata: {name: %s}
-    spec:
-      nodeName: %s
-      terminationGracePeriodSeconds: 1
-      imagePullSecrets: [%s]
-      containers: [{name: main, image: '%s', imagePullPolicy: %s, command: [/sleep, '3600']}]
-    """
+                apiVersion: v1
+                kind: Pod
+                metadata: {name: %s}
+                spec:
+                  nodeName: %s
+                  terminationGracePeriodSeconds: 1
+                  imagePullSecrets: [%s]
+                  containers: [{name: main, image: '%s', imagePullPolicy: %s, command: [/sleep, '3600']}]
+                """
                         .formatted(
                                 name,
                                 node,
@@ -281,11 +277,10 @@ final class ImageSourcesIT {
     }
 
     private void awaitEvent(String pod, String reason, String text) {
-        await().untilAsserted(
-                        () -> {
-                            List<String> events = namespace.events(pod);
-                            assertTrue(has(events, reason, text), events::toString);
-                        });
+        await().untilAsserted(() -> {
+            List<String> events = namespace.events(pod);
+            assertTrue(has(events, reason, text), events::toString);
+        });
     }
 
     private void assertNoEvent(String pod, String reason) {
@@ -300,14 +295,13 @@ final class ImageSourcesIT {
                         .events()
                         .inAnyNamespace()
                         .withField("involvedObject.name", node);
-        await().untilAsserted(
-                        () -> {
-                            List<String> events =
-                                    about.list().getItems().stream()
-                                            .map(one -> one.getReason() + ": " + one.getMessage())
-                                            .toList();
-                            assertTrue(has(events, reason, text), events::toString);
-                        });
+        await().untilAsserted(() -> {
+            List<String> events =
+                    about.list().getItems().stream()
+                            .map(one -> one.getReason() + ": " + one.getMessage())
+                            .toList();
+            assertTrue(has(events, reason, text), events::toString);
+        });
     }
 
     private static boolean has(List<String> events, String reason, String text) {

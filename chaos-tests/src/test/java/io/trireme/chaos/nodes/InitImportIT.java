@@ -47,7 +47,8 @@ final class InitImportIT {
             env --default-signal=INT %s &
             while kill -0 $! && [ ! -e %s ]; do sleep 0.01; done
             kill -INT $!
-            wait $!""";
+            wait $!\
+            """;
 
     @Test
     void interruptedImportIsRepeatedAndTheOldKubeconfigReadsTheOldPodsLog() throws Exception {
@@ -92,11 +93,9 @@ final class InitImportIT {
                     "kubectl --kubeconfig=%s/admin.conf --server=%s --tls-server-name=api.shop.test "
                             .formatted(old, server);
             await().atMost(Duration.ofMinutes(2))
-                    .untilAsserted(
-                            () ->
-                                    assertEquals(
-                                            "sesame",
-                                            succeed(machines, kubectl + "logs deployment/web")));
+                    .untilAsserted(() ->
+                            assertEquals(
+                                    "sesame", succeed(machines, kubectl + "logs deployment/web")));
             assertEquals(pod, succeed(machines, kubectl + "get pods '" + UIDS + "'"));
         }
     }

@@ -133,7 +133,8 @@ final class InstallIT {
                 spec:
                   externalIPs: [%s]
                   ports: [{name: a, port: 6443}, {name: b, port: 2380}, {name: c, port: 10250}, {name: d, port: 81}]' |
-                kubectl create -f -"""
+                kubectl create -f -\
+                """
                         .formatted(address));
 
         String list = "nft list map inet trireme-proxy addresses4";
@@ -184,27 +185,26 @@ final class InstallIT {
                 kubectl run web --image=localhost/trireme/busybox:1 --port=80 --expose \
                 --overrides='{"spec":{"nodeName":"node-3","terminationGracePeriodSeconds":1}}' \
                 -- sh -c 'echo hello >/var/www/index.html; echo started; exec httpd -f -h /var/www' &&
-                kubectl wait --for=condition=Ready pod/web --timeout=120s""");
+                kubectl wait --for=condition=Ready pod/web --timeout=120s\
+                """);
         String address = succeed(FIRST, "kubectl get service web -o jsonpath={.spec.clusterIP}");
         await().atMost(Duration.ofSeconds(60))
-                .untilAsserted(
-                        () ->
-                                assertEquals(
-                                        "hello",
-                                        succeed(
-                                                "node-2",
-                                                "timeout 5 busybox wget -qO- http://" + address)));
+                .untilAsserted(() ->
+                        assertEquals(
+                                "hello",
+                                succeed(
+                                        "node-2",
+                                        "timeout 5 busybox wget -qO- http://" + address)));
         assertEquals("started", succeed(FIRST, "kubectl logs web"));
         assertEquals("web", succeed("node-2", "kubectl exec web -- hostname"));
         await().atMost(Duration.ofSeconds(60))
-                .untilAsserted(
-                        () ->
-                                assertEquals(
-                                        3,
-                                        succeed(FIRST, "kubectl top nodes --no-headers")
-                                                .lines()
-                                                .filter(line -> line.contains("Mi"))
-                                                .count()));
+                .untilAsserted(() ->
+                        assertEquals(
+                                3,
+                                succeed(FIRST, "kubectl top nodes --no-headers")
+                                        .lines()
+                                        .filter(line -> line.contains("Mi"))
+                                        .count()));
     }
 
     @Test
@@ -274,11 +274,10 @@ final class InstallIT {
         assertTrue(needless.err().contains("the cluster has a quorum"), needless::describe);
         succeed(FIRST, "kill -9 $(cut -d' ' -f1 /run/trireme-server.pid /run/trireme-agent.pid)");
         await().atMost(TestNamespace.LIMIT)
-                .until(
-                        () ->
-                                machines.type(survivor, "trireme status")
-                                        .out()
-                                        .contains("    trireme recover\n"));
+                .until(() ->
+                        machines.type(survivor, "trireme status")
+                                .out()
+                                .contains("    trireme recover\n"));
 
         var procedure =
                 new Procedure(machines::type, "A lost quorum", Map.of())
@@ -319,7 +318,8 @@ final class InstallIT {
                 "node-2",
                 """
                 kubectl run %1$s --image=localhost/trireme/busybox:1 --overrides='{"spec":{"nodeName":"%2$s"}}' -- sleep 9999 &&
-                kubectl wait --for=condition=Ready pod/%1$s --timeout=120s"""
+                kubectl wait --for=condition=Ready pod/%1$s --timeout=120s\
+                """
                         .formatted(name, node));
         return container(name);
     }
@@ -347,7 +347,8 @@ final class InstallIT {
                 FIRST,
                 """
                 kubectl get nodes -o jsonpath='{range .items[*]}{.metadata.name}=\
-                {.status.conditions[?(@.type=="Ready")].status} {end}'""");
+                {.status.conditions[?(@.type=="Ready")].status} {end}'\
+                """);
     }
 
     private static String succeed(String machine, String commandLine)

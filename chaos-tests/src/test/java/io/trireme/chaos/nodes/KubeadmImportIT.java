@@ -229,13 +229,13 @@ final class KubeadmImportIT {
                 """
                 for pod in $(kubectl get pods -o name); do
                     echo $(kubectl logs $pod) $(kubectl exec $pod -- timeout 5 wget -qO- http://web)
-                done 2>&1""";
+                done 2>&1\
+                """;
         await().pollInterval(Duration.ofSeconds(2))
-                .untilAsserted(
-                        () ->
-                                assertEquals(
-                                        Collections.nCopies(3, "started " + PAGE),
-                                        succeed(FIRST, ask).lines().toList()));
+                .untilAsserted(() ->
+                        assertEquals(
+                                Collections.nCopies(3, "started " + PAGE),
+                                succeed(FIRST, ask).lines().toList()));
     }
 
     private static NodePortProbe probe(List<String> nodes) throws IOException {

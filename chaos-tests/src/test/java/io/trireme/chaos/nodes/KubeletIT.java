@@ -115,11 +115,10 @@ class KubeletIT {
     }
 
     private void awaitEvent(String pod, String event) {
-        await().untilAsserted(
-                        () ->
-                                assertTrue(
-                                        namespace.events(pod).contains(event),
-                                        () -> namespace.events(pod).toString()));
+        await().untilAsserted(() ->
+                assertTrue(
+                        namespace.events(pod).contains(event),
+                        () -> namespace.events(pod).toString()));
     }
 
     @ConcurrentTest
@@ -302,11 +301,8 @@ class KubeletIT {
                 "Error 3 reason",
                 exit.getReason() + " " + exit.getExitCode() + " " + exit.getMessage());
         // While the status lags behind a restart, it names a container whose log is gone.
-        await().untilAsserted(
-                        () ->
-                                assertEquals(
-                                        "last words",
-                                        namespace.kubectl("logs", "crash", "--previous")));
+        await().untilAsserted(() ->
+                assertEquals("last words", namespace.kubectl("logs", "crash", "--previous")));
     }
 
     @ConcurrentTest
@@ -383,7 +379,8 @@ class KubeletIT {
                 "--subresource=resize",
                 "-p",
                 """
-                {"spec":{"containers":[{"name":"main","resources":{"requests":{"memory":"96Mi"},"limits":{"memory":"96Mi"}}}]}}""");
+                {"spec":{"containers":[{"name":"main","resources":{"requests":{"memory":"96Mi"},"limits":{"memory":"96Mi"}}}]}}\
+                """);
         var status =
                 awaitContainer(
                         "limited",

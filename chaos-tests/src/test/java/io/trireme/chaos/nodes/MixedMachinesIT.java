@@ -46,31 +46,34 @@ final class MixedMachinesIT {
     /** An empty rpm stands for what apt has installed. As on RHEL 10, none has the CNI plugins. */
     private static final String INSTALL_RPM =
             """
-    mkdir -p /etc/rpm && echo '%_dbpath /var/lib/rpm' >/etc/rpm/macros
-    cat >/root/system.spec <<END
-    Name: system
-    Version: 1
-    Release: 1
-    Summary: The programs of Debian
-    License: various
-    Provides: /bin/sh bash glibc libstdc++ shadow-utils tar cpio containerd nftables conntrack-tools iproute
-    %description
-    %files
-    END
-    rpmbuild -bb --quiet /root/system.spec
-    rpm --install /root/rpmbuild/RPMS/*/system-*.rpm /root/old.rpm""";
+            mkdir -p /etc/rpm && echo '%_dbpath /var/lib/rpm' >/etc/rpm/macros
+            cat >/root/system.spec <<END
+            Name: system
+            Version: 1
+            Release: 1
+            Summary: The programs of Debian
+            License: various
+            Provides: /bin/sh bash glibc libstdc++ shadow-utils tar cpio containerd nftables conntrack-tools iproute
+            %description
+            %files
+            END
+            rpmbuild -bb --quiet /root/system.spec
+            rpm --install /root/rpmbuild/RPMS/*/system-*.rpm /root/old.rpm\
+            """;
 
     private static final String INSTALL_TARBALL =
             """
-    tar -xzf /root/first.tar.gz -C /opt && ln -s /opt/trireme-*-linux-* /opt/trireme
-    ln -s /opt/trireme/bin/trireme /usr/local/bin/""";
+            tar -xzf /root/first.tar.gz -C /opt && ln -s /opt/trireme-*-linux-* /opt/trireme
+            ln -s /opt/trireme/bin/trireme /usr/local/bin/\
+            """;
 
     /** The installed build, and each other build that a service runs. */
     private static final String BUILDS =
             """
-    for pid in $(systemctl show -P MainPID trireme-server trireme-agent | grep -vx 0); do
-      sed -n 's,.* \\(/opt/.*\\)/runtime/lib/server/libjvm.so,\\1/lib/build.properties,p' /proc/$pid/maps
-    done | xargs -r grep -h ^id= /opt/trireme/lib/build.properties | sort -u""";
+            for pid in $(systemctl show -P MainPID trireme-server trireme-agent | grep -vx 0); do
+              sed -n 's,.* \\(/opt/.*\\)/runtime/lib/server/libjvm.so,\\1/lib/build.properties,p' /proc/$pid/maps
+            done | xargs -r grep -h ^id= /opt/trireme/lib/build.properties | sort -u\
+            """;
 
     /** Calls and G1's barriers are slow under emulation, and a slow server never becomes ready. */
     private static final String EMULATED_JAVA =

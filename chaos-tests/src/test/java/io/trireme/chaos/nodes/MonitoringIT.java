@@ -75,14 +75,13 @@ class MonitoringIT {
         try (var prometheus = Prometheus.start(nodes, directory)) {
             await().untilAsserted(this::assertTopShowsTheLimit);
             await().untilAsserted(this::assertSummaryHasThePod);
-            await().untilAsserted(
-                            () -> {
-                                var targets = prometheus.get("targets").path("activeTargets");
-                                assertEquals(
-                                        3 + 3 * RealNodes.NAMES.size(),
-                                        prometheus.query("up == 1").size(),
-                                        targets::toString);
-                            });
+            await().untilAsserted(() -> {
+                var targets = prometheus.get("targets").path("activeTargets");
+                assertEquals(
+                        3 + 3 * RealNodes.NAMES.size(),
+                        prometheus.query("up == 1").size(),
+                        targets::toString);
+            });
             for (String query : queries()) {
                 await().untilAsserted(() -> assertFalse(prometheus.query(query).isEmpty(), query));
             }
@@ -145,11 +144,8 @@ class MonitoringIT {
         JsonNode pod =
                 summary.path("pods")
                         .valueStream()
-                        .filter(
-                                one ->
-                                        one.at("/podRef/namespace")
-                                                .asString()
-                                                .equals(namespace.name()))
+                        .filter(one ->
+                                one.at("/podRef/namespace").asString().equals(namespace.name()))
                         .findAny()
                         .orElseThrow(() -> new AssertionError(summary));
         for (String field :

@@ -42,10 +42,11 @@ final class NodeFaults implements AutoCloseable {
                 .output(
                         "nft",
                         """
-                table %1$s {
-                  chain arriving { type filter hook prerouting priority -300; iifname "%2$s" drop; }
-                  chain leaving { type filter hook postrouting priority 300; oifname "%2$s" drop; }
-                }"""
+                        table %1$s {
+                          chain arriving { type filter hook prerouting priority -300; iifname "%2$s" drop; }
+                          chain leaving { type filter hook postrouting priority 300; oifname "%2$s" drop; }
+                        }\
+                        """
                                 .formatted(TABLE, link));
     }
 

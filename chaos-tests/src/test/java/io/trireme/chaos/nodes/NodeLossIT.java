@@ -106,10 +106,8 @@ final class NodeLossIT {
     private void awaitAllPeersAlive() {
         for (String node : RealNodes.NAMES) {
             await().ignoreExceptions()
-                    .until(
-                            () ->
-                                    metric(node, "unknown_nodes") + metric(node, "suspected_nodes")
-                                            == 0);
+                    .until(() ->
+                            metric(node, "unknown_nodes") + metric(node, "suspected_nodes") == 0);
         }
     }
 
@@ -192,10 +190,8 @@ final class NodeLossIT {
                         .lines()
                         .collect(Collectors.toSet());
         return RealNodes.NAMES.stream()
-                .filter(
-                        node ->
-                                answer.contains(
-                                        "Address: " + addresses.get(RealNodes.NAMES.indexOf(node))))
+                .filter(node ->
+                        answer.contains("Address: " + addresses.get(RealNodes.NAMES.indexOf(node))))
                 .toList();
     }
 

@@ -19,7 +19,8 @@ record NodePortProbe(String page, RunningCommand client) implements AutoCloseabl
             """
             while sleep 0.2; do
                 for url; do echo "$(date +%T) $url $(curl --noproxy '*' -sS --max-time 5 "$url" 2>&1)"; done
-            done""";
+            done\
+            """;
 
     static NodePortProbe start(SystemdMachines machines, List<String> nodes, int port, String page)
             throws IOException {

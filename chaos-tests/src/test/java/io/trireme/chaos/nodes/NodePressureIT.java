@@ -45,10 +45,8 @@ final class NodePressureIT {
                 Path.of("/proc/" + nodes.cluster().process(NODE + "-agent").pid() + "/cmdline");
         agentCommand =
                 Stream.of(Files.readString(commandLine).split("\0"))
-                        .filter(
-                                word ->
-                                        !word.matches(
-                                                "--(eviction-hard|image-gc-high-threshold)=.*"))
+                        .filter(word ->
+                                !word.matches("--(eviction-hard|image-gc-high-threshold)=.*"))
                         .toList();
         // It keeps the image in use.
         create("critical", "priorityClassName: system-node-critical", "sleep 1000");
@@ -91,17 +89,17 @@ final class NodePressureIT {
 
     private static String manifest(String name, String spec, String script) {
         return """
-                apiVersion: v1
-                kind: Pod
-                metadata: {name: %s, namespace: %s}
-                spec:
-                  nodeName: node-1
-                  terminationGracePeriodSeconds: 1
-                  volumes: [{name: v, emptyDir: {sizeLimit: 1Mi}}]
-                  containers:
-                  - {name: main, image: 'localhost/trireme/busybox:1', command: [sh, -c, '%s'], volumeMounts: [{name: v, mountPath: /v}]}
-                  %s
-                """
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: %s, namespace: %s}
+        spec:
+          nodeName: node-1
+          terminationGracePeriodSeconds: 1
+          volumes: [{name: v, emptyDir: {sizeLimit: 1Mi}}]
+          containers:
+          - {name: main, image: 'localhost/trireme/busybox:1', command: [sh, -c, '%s'], volumeMounts: [{name: v, mountPath: /v}]}
+          %s
+        """
                 .formatted(name, namespace.name(), script, spec);
     }
 
@@ -155,21 +153,16 @@ final class NodePressureIT {
                     assertTrue(
                             message.startsWith("The node was low on resource: ephemeral-storage. "),
                             message);
-                    await().until(
-                                    () ->
-                                            nodes
-                                                    .client()
-                                                    .nodes()
-                                                    .withName(NODE)
-                                                    .require()
-                                                    .getSpec()
-                                                    .getTaints()
-                                                    .stream()
-                                                    .anyMatch(
-                                                            taint ->
-                                                                    taint.getKey()
-                                                                            .endsWith(
-                                                                                    "/disk-pressure")));
+                    await().until(() ->
+                            nodes
+                                    .client()
+                                    .nodes()
+                                    .withName(NODE)
+                                    .require()
+                                    .getSpec()
+                                    .getTaints()
+                                    .stream()
+                                    .anyMatch(taint -> taint.getKey().endsWith("/disk-pressure")));
                     create("late", "", "sleep 1000");
                     assertEquals(
                             "Pod was rejected: The node had condition: [DiskPressure]. ",
@@ -190,14 +183,10 @@ final class NodePressureIT {
                 "--eviction-hard= --image-gc-high-threshold=100 --pod-manifest-path=/tmp/manifests",
                 () -> {
                     try {
-                        await().until(
-                                        () ->
-                                                nodes.on(NODE)
-                                                        .run(
-                                                                "sh",
-                                                                "-c",
-                                                                "grep started /var/log/containers/alone-*")
-                                                        .success());
+                        await().until(() ->
+                                nodes.on(NODE)
+                                        .run("sh", "-c", "grep started /var/log/containers/alone-*")
+                                        .success());
                     } finally {
                         nodes.cluster().resume("server-1");
                     }

@@ -159,17 +159,15 @@ final class OffSiteArchiveIT {
         await().atMost(LIMIT)
                 .pollInterval(Duration.ofSeconds(1))
                 .ignoreExceptions()
-                .until(
-                        () -> {
-                            Result document =
-                                    cluster.kubectl().run("get", "--raw=/trireme/v1/cluster");
-                            return Instant.parse(
-                                            JsonMapper.shared()
-                                                    .readTree(document.out())
-                                                    .at("/backup/offSite/last")
-                                                    .asString())
-                                    .isAfter(seen);
-                        });
+                .until(() -> {
+                    Result document = cluster.kubectl().run("get", "--raw=/trireme/v1/cluster");
+                    return Instant.parse(
+                                    JsonMapper.shared()
+                                            .readTree(document.out())
+                                            .at("/backup/offSite/last")
+                                            .asString())
+                            .isAfter(seen);
+                });
         return number;
     }
 
@@ -286,7 +284,8 @@ final class OffSiteArchiveIT {
                         "node-1",
                         """
                         kubectl run web --image=localhost/trireme/busybox:1 --overrides='{"spec":{"nodeName":"node-3"}}' -- sleep 100000 &&
-                        kubectl wait --for=condition=Ready pod/web --timeout=120s""");
+                        kubectl wait --for=condition=Ready pod/web --timeout=120s\
+                        """);
                 String container =
                         "kubectl get pod web -o jsonpath='{.metadata.uid} {.status.containerStatuses[0].containerID}'";
                 String before = succeed(machines, "node-1", container);
@@ -299,18 +298,17 @@ final class OffSiteArchiveIT {
                 succeed(machines, "node-1", "kubectl create configmap later");
                 await().atMost(LIMIT)
                         .ignoreExceptions()
-                        .until(
-                                () ->
-                                        Instant.parse(
-                                                        JsonMapper.shared()
-                                                                .readTree(
-                                                                        succeed(
-                                                                                machines,
-                                                                                "node-1",
-                                                                                "kubectl get --raw /trireme/v1/cluster"))
-                                                                .at("/backup/offSite/last")
-                                                                .asString())
-                                                .isAfter(running));
+                        .until(() ->
+                                Instant.parse(
+                                                JsonMapper.shared()
+                                                        .readTree(
+                                                                succeed(
+                                                                        machines,
+                                                                        "node-1",
+                                                                        "kubectl get --raw /trireme/v1/cluster"))
+                                                        .at("/backup/offSite/last")
+                                                        .asString())
+                                        .isAfter(running));
 
                 // The machine's first process takes all others with it.
                 long first =
@@ -330,14 +328,13 @@ final class OffSiteArchiveIT {
                 succeed(machines, "node-3", workerJoin(restored));
 
                 await().atMost(LIMIT)
-                        .untilAsserted(
-                                () ->
-                                        assertEquals(
-                                                "web",
-                                                succeed(
-                                                        machines,
-                                                        "node-2",
-                                                        "kubectl exec web -- hostname")));
+                        .untilAsserted(() ->
+                                assertEquals(
+                                        "web",
+                                        succeed(
+                                                machines,
+                                                "node-2",
+                                                "kubectl exec web -- hostname")));
                 assertEquals(before, succeed(machines, "node-2", container));
             }
         }

@@ -205,13 +205,13 @@ final class OfflineRebootIT {
     /** Each start adds a line to a file in the node's /tmp. */
     private String spec(String node, String script, String environment, String volume) {
         return """
-               {nodeSelector: {kubernetes.io/hostname: %s}, terminationGracePeriodSeconds: 1, \
-               containers: [{name: main, image: "localhost/trireme/busybox:1", envFrom: [{%s}], \
-               command: [sh, -c, 'echo started >>/out/$HOSTNAME; %s'], \
-               volumeMounts: [{name: out, mountPath: /out}, {name: data, mountPath: /data}]}], \
-               volumes: [{name: data, %s}, \
-               {name: out, hostPath: {path: /tmp/%s, type: DirectoryOrCreate}}]}\
-               """
+        {nodeSelector: {kubernetes.io/hostname: %s}, terminationGracePeriodSeconds: 1, \
+        containers: [{name: main, image: "localhost/trireme/busybox:1", envFrom: [{%s}], \
+        command: [sh, -c, 'echo started >>/out/$HOSTNAME; %s'], \
+        volumeMounts: [{name: out, mountPath: /out}, {name: data, mountPath: /data}]}], \
+        volumes: [{name: data, %s}, \
+        {name: out, hostPath: {path: /tmp/%s, type: DirectoryOrCreate}}]}\
+        """
                 .formatted(node, environment, script, volume, namespace.name());
     }
 
@@ -318,11 +318,10 @@ final class OfflineRebootIT {
                 "web",
                 pod -> pod.getStatus().getContainerStatuses().getFirst().getRestartCount() >= 2);
         String moved = "labels.\"io.kubernetes.pod.name\"==moved";
-        await().until(
-                        () ->
-                                nodes.on("node-1")
-                                        .output("ctr", "-n=k8s.io", "containers", "ls", "-q", moved)
-                                        .isEmpty());
+        await().until(() ->
+                nodes.on("node-1")
+                        .output("ctr", "-n=k8s.io", "containers", "ls", "-q", moved)
+                        .isEmpty());
         assertEquals(List.of("started"), namespace.lines("node-1", "client"));
         assertEquals(List.of(), namespace.lines("node-1", "once"));
         assertEquals(List.of(), namespace.lines("node-1", "deleted"));

@@ -75,33 +75,26 @@ final class OperatorSdkIT {
 
     private void awaitConverged() {
         await().pollInterval(Duration.ofSeconds(1))
-                .untilAsserted(
-                        () -> {
-                            var reported = new TreeMap<String, String>();
-                            for (var greeting :
-                                    namespace
-                                            .client()
-                                            .resources(Greeting.class)
-                                            .list()
-                                            .getItems()) {
-                                reported.put(
-                                        greeting.getMetadata().getName(),
-                                        greeting.getStatus() == null
-                                                ? ""
-                                                : greeting.getStatus().text());
-                            }
-                            assertEquals(wanted, reported);
-                            var applied = new TreeMap<String, String>();
-                            for (var map :
-                                    namespace
-                                            .client()
-                                            .configMaps()
-                                            .withLabel("greeting")
-                                            .list()
-                                            .getItems()) {
-                                applied.put(map.getMetadata().getName(), map.getData().get("text"));
-                            }
-                            assertEquals(wanted, applied);
-                        });
+                .untilAsserted(() -> {
+                    var reported = new TreeMap<String, String>();
+                    for (var greeting :
+                            namespace.client().resources(Greeting.class).list().getItems()) {
+                        reported.put(
+                                greeting.getMetadata().getName(),
+                                greeting.getStatus() == null ? "" : greeting.getStatus().text());
+                    }
+                    assertEquals(wanted, reported);
+                    var applied = new TreeMap<String, String>();
+                    for (var map :
+                            namespace
+                                    .client()
+                                    .configMaps()
+                                    .withLabel("greeting")
+                                    .list()
+                                    .getItems()) {
+                        applied.put(map.getMetadata().getName(), map.getData().get("text"));
+                    }
+                    assertEquals(wanted, applied);
+                });
     }
 }

@@ -43,12 +43,8 @@ final class PatroniIT {
         String name = lock().get("leader");
         Pod primary = namespace.pod(name);
         Pod replica = namespace.pod(name.equals("patroni-0") ? "patroni-1" : "patroni-0");
-        await().until(
-                        () ->
-                                psql.run(
-                                                primary,
-                                                "create table if not exists rows as select 1 as id")
-                                        .isPresent());
+        await().until(() ->
+                psql.run(primary, "create table if not exists rows as select 1 as id").isPresent());
         // A demotion restarts PostgreSQL, even if the same pod takes the lock again.
         String identity = "select pg_is_in_recovery(), pg_postmaster_start_time()";
         var before = await().until(() -> psql.run(primary, identity), Optional::isPresent);

@@ -26,14 +26,14 @@ record PeerServer(RunningCommand process, Path directory, String address) implem
     /** The shell script that runs one. */
     static String script(String directory, String address) {
         return """
-               cd '%s' && mkdir cgi-bin
-               cat >cgi-bin/peer <<'END'
-               #!/bin/sh
-               printf 'Content-Type: text/plain\\r\\n\\r\\n'; echo $REMOTE_ADDR
-               END
-               chmod +x cgi-bin/peer
-               exec busybox httpd -f -p %s:8080
-               """
+        cd '%s' && mkdir cgi-bin
+        cat >cgi-bin/peer <<'END'
+        #!/bin/sh
+        printf 'Content-Type: text/plain\\r\\n\\r\\n'; echo $REMOTE_ADDR
+        END
+        chmod +x cgi-bin/peer
+        exec busybox httpd -f -p %s:8080
+        """
                 .formatted(directory, address);
     }
 

@@ -44,15 +44,9 @@ final class PodFeaturesIT {
     }
 
     private void awaitLog(String pod, String container, String text) {
-        await().untilAsserted(
-                        () ->
-                                assertEquals(
-                                        text,
-                                        namespace
-                                                .kubectl()
-                                                .run("logs", pod, "-c", container)
-                                                .out()
-                                                .strip()));
+        await().untilAsserted(() ->
+                assertEquals(
+                        text, namespace.kubectl().run("logs", pod, "-c", container).out().strip()));
     }
 
     @ConcurrentTest
@@ -193,21 +187,21 @@ final class PodFeaturesIT {
                 manifest(
                         "again",
                         """
-                restartPolicy: Never
-                volumes: [{name: v, emptyDir: {}}]
-                initContainers:
-                - name: init
-                  BUSYBOX
-                  volumeMounts: [{name: v, mountPath: /v}]
-                  command: [sh, -c, "echo >>/v/runs; echo \\"RUN='$(wc -l </v/runs)'\\" >/v/env"]
-                containers:
-                - name: main
-                  BUSYBOX
-                  env: [{name: RUN, valueFrom: {fileKeyRef: {volumeName: v, path: env, key: RUN}}}]
-                  command: [sh, -c, 'echo run $RUN; test $RUN = 2 || exit 88']
-                  restartPolicy: Never
-                  restartPolicyRules: [{action: RestartAllContainers, exitCodes: {operator: In, values: [88]}}]
-                """));
+                        restartPolicy: Never
+                        volumes: [{name: v, emptyDir: {}}]
+                        initContainers:
+                        - name: init
+                          BUSYBOX
+                          volumeMounts: [{name: v, mountPath: /v}]
+                          command: [sh, -c, "echo >>/v/runs; echo \\"RUN='$(wc -l </v/runs)'\\" >/v/env"]
+                        containers:
+                        - name: main
+                          BUSYBOX
+                          env: [{name: RUN, valueFrom: {fileKeyRef: {volumeName: v, path: env, key: RUN}}}]
+                          command: [sh, -c, 'echo run $RUN; test $RUN = 2 || exit 88']
+                          restartPolicy: Never
+                          restartPolicyRules: [{action: RestartAllContainers, exitCodes: {operator: In, values: [88]}}]
+                        """));
         namespace.awaitPod("again", pod -> pod.getStatus().getPhase().equals("Succeeded"));
         awaitLog("again", "main", "run 2");
     }

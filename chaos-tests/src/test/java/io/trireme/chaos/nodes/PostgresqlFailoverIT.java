@@ -71,10 +71,8 @@ final class PostgresqlFailoverIT {
         storage.declareThatDetachRevokes();
         AddOns.apply(namespace, "postgresql.yaml");
         namespace.awaitReady(POD);
-        await().until(
-                        () ->
-                                psql.run(pod(), "create table if not exists rows (id int)")
-                                        .isPresent());
+        await().until(() ->
+                psql.run(pod(), "create table if not exists rows (id int)").isPresent());
         repeat(this::insert);
         awaitCommits(pod().getMetadata().getUid());
     }

@@ -40,7 +40,8 @@ final class PreparedSecretsIT {
                     """
                     kubectl --kubeconfig old/admin.kubeconfig get secrets -A
                     trireme certificates renew-kubeconfig old/cluster.kubeconfig --kubeconfig old/admin.kubeconfig
-                    trireme secrets save-recovery-key old/recovery.key --kubeconfig old/cluster.kubeconfig""");
+                    trireme secrets save-recovery-key old/recovery.key --kubeconfig old/cluster.kubeconfig\
+                    """);
             succeed(FIRST, "trireme backup create early.backup");
 
             String token = succeed(FIRST, "cut -d. -f1 old/worker.token");
@@ -107,7 +108,8 @@ final class PreparedSecretsIT {
                 mkdir -p /var/lib/cloud/instances/a
                 cp old/server.secrets /var/lib/cloud/instances/a/user-data.txt
                 echo retired >/etc/trireme/pki/recovery-retired-0123456789abcdef.key
-                trireme leave""");
+                trireme leave\
+                """);
         assertEquals(
                 "recovery-retired-0123456789abcdef.key",
                 succeed(server, "find /etc /var/lib -path '*/trireme/*' -type f -printf '%f\\n'"));

@@ -97,22 +97,15 @@ final class Procedure {
             String options = typed.substring(PRINTED_JOIN.length()).replace(" --worker", "");
             typed =
                     joins.stream()
-                                    .filter(
-                                            line ->
-                                                    line.contains("--agent-only")
-                                                            == command.contains("--worker"))
-                                    .filter(
-                                            line ->
-                                                    !line.contains(" --name ")
-                                                            || line.contains(machine))
+                                    .filter(line ->
+                                            line.contains("--agent-only")
+                                                    == command.contains("--worker"))
+                                    .filter(line ->
+                                            !line.contains(" --name ") || line.contains(machine))
                                     .findFirst()
-                                    .orElseThrow(
-                                            () ->
-                                                    new AssertionError(
-                                                            "no join line for "
-                                                                    + machine
-                                                                    + " in "
-                                                                    + joins))
+                                    .orElseThrow(() ->
+                                            new AssertionError(
+                                                    "no join line for " + machine + " in " + joins))
                             + options;
         }
         if (typed.matches("trireme (init|join) .*")

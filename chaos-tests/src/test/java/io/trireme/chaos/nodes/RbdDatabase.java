@@ -31,7 +31,8 @@ final class RbdDatabase {
             printf %4096s >files/marker
             mkfs.ext4 -q -b 4096 -d files image 512M
             # With the feature exclusive-lock, which Rook's example class lacks, Ceph would blocklist the old node.
-            rbd import --no-progress --image-feature layering image IMAGE""";
+            rbd import --no-progress --image-feature layering image IMAGE\
+            """;
 
     /** Prints each row once it is committed. */
     private static final String CLIENT =

@@ -39,7 +39,8 @@ final class RbdDriver extends ScriptedCsiDriver {
               rbd status $image | grep -q 'Watchers: none' || { echo "$image is still being used"; exit 1; }
               device=$(rbd map --options noudev $image)
             fi
-            mounted || mount -t ext4 $device $path""";
+            mounted || mount -t ext4 $device $path\
+            """;
 
     private static final String UNMOUNT = "! mounted || umount $path\n";
 
@@ -61,7 +62,8 @@ final class RbdDriver extends ScriptedCsiDriver {
                   [ $event != ADDED ] || kubectl patch volumeattachment $name --subresource=status --type=merge -p '{"status": {"attached": true}}'
                 done
                 END
-                systemd-run -E HOME -E KUBECONFIG -p Restart=always -p RestartSec=3 sh /root/attacher"""
+                systemd-run -E HOME -E KUBECONFIG -p Restart=always -p RestartSec=3 sh /root/attacher\
+                """
                         .formatted(NAME));
         if (CEPH_CSI.isPresent()) {
             installCephCsi(cluster, Path.of(CEPH_CSI.get()));
@@ -106,7 +108,8 @@ final class RbdDriver extends ScriptedCsiDriver {
                 [Install]
                 WantedBy=multi-user.target
                 END
-                systemctl enable --now rbd-driver; sync"""
+                systemctl enable --now rbd-driver; sync\
+                """
                         .formatted(SOCKET, SystemdMachines.GATEWAY, port));
         return server;
     }

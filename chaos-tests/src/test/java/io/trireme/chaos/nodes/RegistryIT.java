@@ -82,15 +82,15 @@ final class RegistryIT {
     private void createPod(String name, String policy, String version, List<String> secrets) {
         namespace.create(
                 """
-    apiVersion: v1
-    kind: Pod
-    metadata: {name: %s}
-    spec:
-      nodeName: node-2
-      terminationGracePeriodSeconds: 1
-      imagePullSecrets: %s
-      containers: [{name: main, image: '%s', imagePullPolicy: %s, command: [/sleep, '3600']}]
-    """
+                apiVersion: v1
+                kind: Pod
+                metadata: {name: %s}
+                spec:
+                  nodeName: node-2
+                  terminationGracePeriodSeconds: 1
+                  imagePullSecrets: %s
+                  containers: [{name: main, image: '%s', imagePullPolicy: %s, command: [/sleep, '3600']}]
+                """
                         .formatted(
                                 name,
                                 secrets.stream().map("{name: %s}"::formatted).toList(),
@@ -103,10 +103,8 @@ final class RegistryIT {
                         () -> namespace.events(pod),
                         events ->
                                 events.stream()
-                                        .anyMatch(
-                                                event ->
-                                                        event.startsWith(
-                                                                        "Failed: Failed to pull image")
-                                                                && event.contains(cause)));
+                                        .anyMatch(event ->
+                                                event.startsWith("Failed: Failed to pull image")
+                                                        && event.contains(cause)));
     }
 }

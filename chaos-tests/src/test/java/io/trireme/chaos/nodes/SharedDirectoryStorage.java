@@ -25,16 +25,16 @@ import java.util.concurrent.TimeUnit;
 final class SharedDirectoryStorage implements AutoCloseable {
     private static final String CLASS =
             """
-    apiVersion: storage.k8s.io/v1
-    kind: CSIDriver
-    metadata: {name: %1$s}
-    spec: {attachRequired: true}
-    ---
-    apiVersion: storage.k8s.io/v1
-    kind: StorageClass
-    metadata: {name: %1$s}
-    provisioner: %1$s
-    """;
+            apiVersion: storage.k8s.io/v1
+            kind: CSIDriver
+            metadata: {name: %1$s}
+            spec: {attachRequired: true}
+            ---
+            apiVersion: storage.k8s.io/v1
+            kind: StorageClass
+            metadata: {name: %1$s}
+            provisioner: %1$s
+            """;
 
     private final RealNodes nodes;
     private final TestNamespace namespace;
@@ -104,16 +104,16 @@ final class SharedDirectoryStorage implements AutoCloseable {
             var metadata = claim.getMetadata();
             String volume =
                     """
-    apiVersion: v1
-    kind: PersistentVolume
-    metadata: {name: 'pvc-%2$s', labels: {driver: %1$s}}
-    spec:
-      accessModes: [ReadWriteOnce]
-      capacity: {storage: 1Gi}
-      storageClassName: %1$s
-      claimRef: {uid: '%2$s', namespace: %3$s, name: %4$s}
-      csi: {driver: %1$s, volumeHandle: '%2$s'}
-    """
+                    apiVersion: v1
+                    kind: PersistentVolume
+                    metadata: {name: 'pvc-%2$s', labels: {driver: %1$s}}
+                    spec:
+                      accessModes: [ReadWriteOnce]
+                      capacity: {storage: 1Gi}
+                      storageClassName: %1$s
+                      claimRef: {uid: '%2$s', namespace: %3$s, name: %4$s}
+                      csi: {driver: %1$s, volumeHandle: '%2$s'}
+                    """
                             .formatted(
                                     name(),
                                     metadata.getUid(),
@@ -141,11 +141,10 @@ final class SharedDirectoryStorage implements AutoCloseable {
         try {
             await().until(() -> attachments().isEmpty());
             for (String node : RealNodes.NAMES) {
-                await().until(
-                                () ->
-                                        !nodes.on(node)
-                                                .output("sh", "-c", RealNodes.OWN_MOUNTS)
-                                                .contains("kubernetes.io~csi"));
+                await().until(() ->
+                        !nodes.on(node)
+                                .output("sh", "-c", RealNodes.OWN_MOUNTS)
+                                .contains("kubernetes.io~csi"));
             }
         } finally {
             for (PodCsiDriver driver : drivers) {

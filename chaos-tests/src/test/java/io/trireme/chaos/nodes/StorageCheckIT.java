@@ -28,24 +28,24 @@ import java.util.regex.Pattern;
 final class StorageCheckIT {
     private static final String DATABASE =
             """
-    apiVersion: apps/v1
-    kind: StatefulSet
-    metadata: {name: db}
-    spec:
-      selector: {matchLabels: {app: db}}
-      template:
-        metadata: {labels: {app: db}, annotations: {trireme.io/failover: fenced}}
-        spec:
-          terminationGracePeriodSeconds: 1
-          containers:
-          - name: main
-            image: localhost/trireme/busybox:1
-            command: [sleep, '3600']
-            volumeMounts: [{name: data, mountPath: /data}]
-      volumeClaimTemplates:
-      - metadata: {name: data}
-        spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}, storageClassName: CLASS}
-    """;
+            apiVersion: apps/v1
+            kind: StatefulSet
+            metadata: {name: db}
+            spec:
+              selector: {matchLabels: {app: db}}
+              template:
+                metadata: {labels: {app: db}, annotations: {trireme.io/failover: fenced}}
+                spec:
+                  terminationGracePeriodSeconds: 1
+                  containers:
+                  - name: main
+                    image: localhost/trireme/busybox:1
+                    command: [sleep, '3600']
+                    volumeMounts: [{name: data, mountPath: /data}]
+              volumeClaimTemplates:
+              - metadata: {name: data}
+                spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}, storageClassName: CLASS}
+            """;
 
     private final RealNodes nodes;
     private final TestNamespace namespace;
@@ -110,11 +110,8 @@ final class StorageCheckIT {
                                 .lines()
                                 .anyMatch(line -> line.contains(pod) && line.contains(remedy)),
                         explained::describe);
-                await().until(
-                                () ->
-                                        trireme("status")
-                                                .out()
-                                                .contains("cannot move if node " + node));
+                await().until(() ->
+                        trireme("status").out().contains("cannot move if node " + node));
             } finally {
                 namespace.client().apps().statefulSets().withName("db").delete();
             }

@@ -77,11 +77,10 @@ final class StorageIT {
 
     private void awaitStarts(int count) {
         await().ignoreExceptionsInstanceOf(NoSuchFileException.class)
-                .untilAsserted(
-                        () ->
-                                assertEquals(
-                                        "started\n".repeat(count),
-                                        Files.readString(directory().resolve("starts"))));
+                .untilAsserted(() ->
+                        assertEquals(
+                                "started\n".repeat(count),
+                                Files.readString(directory().resolve("starts"))));
     }
 
     private PersistentVolume findVolume() {
@@ -121,14 +120,12 @@ final class StorageIT {
         deleteStatefulSet();
         nodes.cluster().kill(node + "-agent");
         namespace.client().persistentVolumeClaims().withName("data-db-0").delete();
-        await().until(
-                        () ->
-                                findVolume()
-                                                .getMetadata()
-                                                .getFinalizers()
-                                                .equals(List.of("storage.trireme.io/local-volume"))
-                                        && findVolume().getMetadata().getDeletionTimestamp()
-                                                != null);
+        await().until(() ->
+                findVolume()
+                                .getMetadata()
+                                .getFinalizers()
+                                .equals(List.of("storage.trireme.io/local-volume"))
+                        && findVolume().getMetadata().getDeletionTimestamp() != null);
         assertTrue(Files.exists(directory()));
         nodes.cluster().restart();
         await().until(() -> findVolume() == null);

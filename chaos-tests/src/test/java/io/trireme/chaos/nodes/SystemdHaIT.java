@@ -42,24 +42,24 @@ final class SystemdHaIT {
     /** A script with a machine's name stands in for ssh, and two files for its power switch. */
     private static final String TARGET =
             """
-    kubeconfig: admin.kubeconfig
-    encryption-key: encryption.key
-    image: localhost/trireme/busybox:1
-    timeout: 10m
-    machines: [{name: machine-1}, {name: machine-2}, {name: machine-3}]
-    commands:
-      kill: sh $HOST systemctl kill -s KILL trireme-server
-      start: sh $HOST systemctl start --no-block trireme-server
-      partition: sh $HOST systemctl kill -s STOP trireme-server
-      heal: sh $HOST systemctl kill -s CONT trireme-server
-      backup: sh $HOST 'trireme backup create /root/backup >&2; cat /root/backup' | cat >"$TRIREME_CHAOS_FILE"
-      kill-machine: touch $HOST.off; while [ -e $HOST.off ]; do sleep 0.2; done
-      start-machine: touch $HOST.on; while [ -e $HOST.on ]; do sleep 0.2; done
-      replace-member: sh $HOST 'trireme leave --yes; $JOIN'
-      renew-certificates: sh $HOST trireme certificates renew
-      upgrade: sh $HOST trireme restart --only servers --yes $TRIREME_CHAOS_SERVER
-      finish-upgrade: sh $HOST trireme upgrade finish --yes
-    """
+            kubeconfig: admin.kubeconfig
+            encryption-key: encryption.key
+            image: localhost/trireme/busybox:1
+            timeout: 10m
+            machines: [{name: machine-1}, {name: machine-2}, {name: machine-3}]
+            commands:
+              kill: sh $HOST systemctl kill -s KILL trireme-server
+              start: sh $HOST systemctl start --no-block trireme-server
+              partition: sh $HOST systemctl kill -s STOP trireme-server
+              heal: sh $HOST systemctl kill -s CONT trireme-server
+              backup: sh $HOST 'trireme backup create /root/backup >&2; cat /root/backup' | cat >"$TRIREME_CHAOS_FILE"
+              kill-machine: touch $HOST.off; while [ -e $HOST.off ]; do sleep 0.2; done
+              start-machine: touch $HOST.on; while [ -e $HOST.on ]; do sleep 0.2; done
+              replace-member: sh $HOST 'trireme leave --yes; $JOIN'
+              renew-certificates: sh $HOST trireme certificates renew
+              upgrade: sh $HOST trireme restart --only servers --yes $TRIREME_CHAOS_SERVER
+              finish-upgrade: sh $HOST trireme upgrade finish --yes
+            """
                     .replace("$HOST", "$TRIREME_CHAOS_HOST");
 
     @TempDir private static Path directory;
@@ -91,17 +91,16 @@ final class SystemdHaIT {
     @Order(1)
     void clusterReportsLevel6() {
         await().pollInterval(Duration.ofSeconds(2))
-                .untilAsserted(
-                        () -> {
-                            String status = succeed(FIRST, "trireme status");
-                            System.out.println(status);
-                            String summary = status.lines().findFirst().orElseThrow();
-                            assertTrue(
-                                    summary.startsWith("Healthy")
-                                            && summary.endsWith(
-                                                    "survives 1 server failure. HA level 6 of 6."),
-                                    status);
-                        });
+                .untilAsserted(() -> {
+                    String status = succeed(FIRST, "trireme status");
+                    System.out.println(status);
+                    String summary = status.lines().findFirst().orElseThrow();
+                    assertTrue(
+                            summary.startsWith("Healthy")
+                                    && summary.endsWith(
+                                            "survives 1 server failure. HA level 6 of 6."),
+                            status);
+                });
     }
 
     @Test
@@ -125,10 +124,9 @@ final class SystemdHaIT {
         assertEquals(
                 "",
                 succeed(FIRST, "kubectl get events -o name --field-selector reason=NodeNotReady"));
-        await().until(
-                        () ->
-                                !succeed(FIRST, "kubectl get nodes -o 'jsonpath={..annotations}'")
-                                        .contains(NodeAgentNames.MAINTENANCE_ANNOTATION));
+        await().until(() ->
+                !succeed(FIRST, "kubectl get nodes -o 'jsonpath={..annotations}'")
+                        .contains(NodeAgentNames.MAINTENANCE_ANNOTATION));
         succeed(FIRST, "kubectl delete -f /root/db.yaml");
     }
 
@@ -162,15 +160,14 @@ final class SystemdHaIT {
                                 "--report=" + LOGS)) {
             var printed = new AtomicInteger();
             await().atMost(Duration.ofMinutes(35))
-                    .until(
-                            () -> {
-                                switchPower();
-                                List<String> lines = run.lines();
-                                lines.stream()
-                                        .skip(printed.getAndSet(lines.size()))
-                                        .forEach(System.out::println);
-                                return !run.alive();
-                            });
+                    .until(() -> {
+                        switchPower();
+                        List<String> lines = run.lines();
+                        lines.stream()
+                                .skip(printed.getAndSet(lines.size()))
+                                .forEach(System.out::println);
+                        return !run.alive();
+                    });
             run.await(TestNamespace.LIMIT).requireSuccess();
         }
         assertEquals(

@@ -215,7 +215,8 @@ final class SystemdInstallIT {
                         SECOND,
                         """
                         find /sys/fs/cgroup -path '*pod%s.slice/memory.*' \
-                        '(' -name memory.max -o -name memory.limit_in_bytes ')' -exec cat {} +"""
+                        '(' -name memory.max -o -name memory.limit_in_bytes ')' -exec cat {} +\
+                        """
                                 .formatted(uid.replace('-', '_'))));
     }
 
@@ -250,13 +251,11 @@ final class SystemdInstallIT {
                 cp -a /var/lib/trireme /srv/disk
                 mount --bind /srv/disk /var/lib/trireme
                 systemctl start trireme-server
-                runuser -u trireme -- trireme certificates renew --config /etc/trireme/server.yaml""");
+                runuser -u trireme -- trireme certificates renew --config /etc/trireme/server.yaml\
+                """);
 
-        await().untilAsserted(
-                        () ->
-                                succeed(
-                                        THIRD,
-                                        "grep -qF $(base64 -w0 /etc/trireme/pki/admin.crt) $KUBECONFIG"));
+        await().untilAsserted(() ->
+                succeed(THIRD, "grep -qF $(base64 -w0 /etc/trireme/pki/admin.crt) $KUBECONFIG"));
         await().untilAsserted(
                         () -> succeed(THIRD, "kubectl get nodes; trireme status --timeout=60s"));
     }
@@ -276,13 +275,10 @@ final class SystemdInstallIT {
 
     /** Asks the pod through its Service, from another machine. */
     private static void awaitStarts(int count) {
-        await().untilAsserted(
-                        () ->
-                                assertEquals(
-                                        "started\n".repeat(count).strip(),
-                                        succeed(
-                                                THIRD,
-                                                "timeout 5 busybox wget -qO- http://10.96.7.7/starts")));
+        await().untilAsserted(() ->
+                assertEquals(
+                        "started\n".repeat(count).strip(),
+                        succeed(THIRD, "timeout 5 busybox wget -qO- http://10.96.7.7/starts")));
     }
 
     private static String unitStates(String machine) throws IOException, InterruptedException {
@@ -292,18 +288,18 @@ final class SystemdInstallIT {
                 for unit in trireme-server trireme-agent; do
                   systemctl show -P UnitFileState $unit
                   systemctl show -P ActiveState $unit
-                done | xargs""");
+                done | xargs\
+                """);
     }
 
     static void atOnce(List<String> names, Step step) throws Exception {
         List<Callable<Void>> steps =
                 names.stream()
-                        .<Callable<Void>>map(
-                                machine ->
-                                        () -> {
-                                            step.runOn(machine);
-                                            return null;
-                                        })
+                        .<Callable<Void>>map(machine ->
+                                () -> {
+                                    step.runOn(machine);
+                                    return null;
+                                })
                         .toList();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (var result : threads.invokeAll(steps)) {

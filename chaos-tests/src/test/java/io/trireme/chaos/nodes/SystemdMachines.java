@@ -61,7 +61,8 @@ final class SystemdMachines implements AutoCloseable {
                                 ip link add lan address 02:00:00:00:00:fe up type bridge
                                 ip address add $0/24 dev lan
                                 echo connected
-                                exec sleep infinity""",
+                                exec sleep infinity\
+                                """,
                                 GATEWAY));
         machines.atExit.register();
         if (machines.lan.awaitLine("connected"::equals, TestNamespace.LIMIT).isEmpty()) {
@@ -164,11 +165,9 @@ final class SystemdMachines implements AutoCloseable {
                         mac(machine),
                         String.valueOf(lan.pid()));
         boots.put(machine, boot);
-        await().until(
-                        () ->
-                                !boot.alive()
-                                        || (findInit(machine).isPresent()
-                                                && type(machine, "true").success()));
+        await().until(() ->
+                !boot.alive()
+                        || (findInit(machine).isPresent() && type(machine, "true").success()));
         if (!boot.alive()) {
             throw new AssertionError(boot.await(TestNamespace.LIMIT).describe());
         }

@@ -67,10 +67,8 @@ final class SystemdRebootIT {
                 succeed(SERVER, "trireme init" + OPTIONS)
                         .lines()
                         .map(String::strip)
-                        .filter(
-                                line ->
-                                        line.startsWith("trireme join ")
-                                                && line.contains("--agent-only"))
+                        .filter(line ->
+                                line.startsWith("trireme join ") && line.contains("--agent-only"))
                         .findFirst()
                         .orElseThrow();
         succeed(WORKER, join + OPTIONS);
@@ -101,10 +99,9 @@ final class SystemdRebootIT {
 
     private void awaitNoRunner(String machine) {
         await().atMost(LIMIT)
-                .until(
-                        () ->
-                                succeed(machine, show("ActiveState", "operation.service"))
-                                        .equals("inactive"));
+                .until(() ->
+                        succeed(machine, show("ActiveState", "operation.service"))
+                                .equals("inactive"));
     }
 
     private static String show(String property, String unit) {

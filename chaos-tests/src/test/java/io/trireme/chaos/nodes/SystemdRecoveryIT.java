@@ -94,7 +94,8 @@ final class SystemdRecoveryIT {
                 kubectl apply -f /root/web.yaml -f /root/db.yaml
                 kubectl create secret generic data --from-literal=writes=0
                 kubectl wait --for=condition=Ready pod/db pod/client --timeout=200s
-                kubectl exec db -- sh -c 'echo precious >/data/file'""");
+                kubectl exec db -- sh -c 'echo precious >/data/file'\
+                """);
         requireWorking(FIRST, WORKER);
     }
 
@@ -130,11 +131,8 @@ final class SystemdRecoveryIT {
         awaitReplicated(SECOND);
         machines.cutPower(FIRST);
         machines.cutPower(THIRD);
-        await().until(
-                        () ->
-                                machines.type(SECOND, "trireme status")
-                                        .out()
-                                        .contains("    trireme recover\n"));
+        await().until(() ->
+                machines.type(SECOND, "trireme status").out().contains("    trireme recover\n"));
 
         var procedure = procedure("A lost quorum", Map.of()).on("the survivor", SECOND);
         requireNewPodRuns(SECOND, WORKER);
@@ -220,10 +218,8 @@ final class SystemdRecoveryIT {
     void lostSite() throws Exception {
         String key = succeed(FIRST, "cat " + KEY);
         Instant written = Instant.now();
-        await().until(
-                        () ->
-                                Stream.of(FIRST, SECOND, THIRD)
-                                        .anyMatch(server -> isOffSite(server, written)));
+        await().until(() ->
+                Stream.of(FIRST, SECOND, THIRD).anyMatch(server -> isOffSite(server, written)));
         machines.copyJournals(Path.of("target", "systemd-logs", "recovery"));
         SystemdInstallIT.atOnce(ALL, machines::destroy);
         createMachines(List.of("machine-5", "machine-6"));
@@ -241,11 +237,8 @@ final class SystemdRecoveryIT {
         String newest =
                 JsonMapper.shared()
                         .readTree(
-                                assertDoesNotThrow(
-                                        () ->
-                                                succeed(
-                                                        server,
-                                                        "kubectl get --raw /trireme/v1/archive")))
+                                assertDoesNotThrow(() ->
+                                        succeed(server, "kubectl get --raw /trireme/v1/archive")))
                         .at("/offSite/newest")
                         .asString("");
         return !newest.isEmpty() && Instant.parse(newest).isAfter(time);

@@ -56,7 +56,8 @@ final class SystemdUpgradeIT {
               systemctl show -P FragmentPath $unit
             done
             ls /opt/trireme/builds /var/lib/trireme-operation | grep -E '^(current|server|agent|package)'
-            grep -hE '^id=.*(dead|mute)' /opt/trireme/builds/*/lib/build.properties || true""";
+            grep -hE '^id=.*(dead|mute)' /opt/trireme/builds/*/lib/build.properties || true\
+            """;
 
     @TempDir private static Path directory;
     private static SystemdMachines machines;
@@ -115,12 +116,8 @@ final class SystemdUpgradeIT {
         assertEquals(List.of("trireme", "", ""), onEach("apt-mark showhold"));
         onEach("grep -qz ^VARIANT=next /proc/$(systemctl show -P MainPID trireme-server)/environ");
         assertFalse(succeed(FIRST, "ls /var/lib/trireme/backups/*.backup").isEmpty());
-        await().untilAsserted(
-                        () ->
-                                assertEnds(
-                                        0,
-                                        "Nothing to do",
-                                        apply(directory.resolve("next.deb"), "--yes")));
+        await().untilAsserted(() ->
+                assertEnds(0, "Nothing to do", apply(directory.resolve("next.deb"), "--yes")));
     }
 
     @Test
@@ -224,13 +221,10 @@ final class SystemdUpgradeIT {
     }
 
     private static void assertStarts(int count) {
-        await().untilAsserted(
-                        () ->
-                                assertEquals(
-                                        "started\n".repeat(count).strip(),
-                                        succeed(
-                                                FIRST,
-                                                "timeout 5 busybox wget -qO- http://10.96.7.7/starts")));
+        await().untilAsserted(() ->
+                assertEquals(
+                        "started\n".repeat(count).strip(),
+                        succeed(FIRST, "timeout 5 busybox wget -qO- http://10.96.7.7/starts")));
     }
 
     private static List<String> onEach(String commandLine) throws Exception {

@@ -41,14 +41,9 @@ final class TestNamespace implements AutoCloseable {
                         .build();
         String name = nodes.client().resource(namespace).create().getMetadata().getName();
         // Pods are rejected until their service account exists.
-        await().until(
-                        () ->
-                                nodes.client()
-                                                .serviceAccounts()
-                                                .inNamespace(name)
-                                                .withName("default")
-                                                .get()
-                                        != null);
+        await().until(() ->
+                nodes.client().serviceAccounts().inNamespace(name).withName("default").get()
+                        != null);
         return new TestNamespace(nodes, name);
     }
 

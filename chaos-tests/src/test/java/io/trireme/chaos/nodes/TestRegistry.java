@@ -28,11 +28,11 @@ record TestRegistry(RealNodes nodes, Path directory, String address, String pass
                 Files.writeString(
                         directory.resolve("registry.yaml"),
                         """
-    version: 0.1
-    storage: {filesystem: {rootdirectory: %1$s/data}}
-    auth: {htpasswd: {realm: test, path: %1$s/users}}
-    http: {addr: '%2$s', tls: {certificate: %1$s/tls.crt, key: %1$s/tls.key}}
-    """
+                        version: 0.1
+                        storage: {filesystem: {rootdirectory: %1$s/data}}
+                        auth: {htpasswd: {realm: test, path: %1$s/users}}
+                        http: {addr: '%2$s', tls: {certificate: %1$s/tls.crt, key: %1$s/tls.key}}
+                        """
                                 .formatted(directory, address));
         return nodes.onGateway()
                 .start(AddOns.require("docker-registry", "Debian"), "serve", config.toString());

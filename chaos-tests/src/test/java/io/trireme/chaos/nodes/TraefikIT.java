@@ -85,26 +85,19 @@ final class TraefikIT {
             throws Exception {
         String script =
                 """
-    get() { curl -sSf -m 30 --noproxy '*' --cacert "$0/tls.crt" --resolve "web.test:443:$1" https://web.test; }
-    until get "$1"; do sleep 0.5; done
-    while :; do get "$1" 2>&1; sleep 0.05; done
-    """;
+                get() { curl -sSf -m 30 --noproxy '*' --cacert "$0/tls.crt" --resolve "web.test:443:$1" https://web.test; }
+                until get "$1"; do sleep 0.5; done
+                while :; do get "$1" 2>&1; sleep 0.05; done
+                """;
 
         try (var client =
                 nodes.onGateway().start("sh", "-c", script, directory.toString(), ADDRESS)) {
             await().until(() -> Set.copyOf(client.lines()).size() >= 3);
             namespace.kubectl("rollout", "restart", "deployment/web");
             namespace.kubectl("rollout", "status", "deployment/web");
-            await().until(
-                            () ->
-                                    namespace
-                                                    .client()
-                                                    .pods()
-                                                    .withLabel("app", "web")
-                                                    .list()
-                                                    .getItems()
-                                                    .size()
-                                            == 3);
+            await().until(() ->
+                    namespace.client().pods().withLabel("app", "web").list().getItems().size()
+                            == 3);
             int before = client.lines().size();
             await().until(() -> client.lines().size() > before + 30);
 
@@ -155,11 +148,8 @@ final class TraefikIT {
                     awaitReplicas(nodes);
                     await().until(() -> readyEndpointNodes(namespace).size() == 3);
                     // The pods of the node may count as ready before they run again.
-                    await().until(
-                                    () ->
-                                            client.lastFailureAfter(
-                                                            System.nanoTime() - QUIET.toNanos())
-                                                    == 0);
+                    await().until(() ->
+                            client.lastFailureAfter(System.nanoTime() - QUIET.toNanos()) == 0);
                 }
             }
         }
@@ -178,10 +168,8 @@ final class TraefikIT {
     }
 
     private static void awaitReplicas(RealNodes nodes) {
-        await().until(
-                        () ->
-                                nodesOf(nodes, NAMESPACE, "app.kubernetes.io/name=traefik").size()
-                                        == 2);
+        await().until(() ->
+                nodesOf(nodes, NAMESPACE, "app.kubernetes.io/name=traefik").size() == 2);
     }
 
     /** The nodes with a ready pod. */
@@ -221,8 +209,9 @@ final class TraefikIT {
         Files.writeString(
                 directory.resolve("config.json"),
                 """
-            {"os": "linux", "architecture": "%s", "config": {"Entrypoint": ["/traefik"]},
-             "rootfs": {"type": "layers", "diff_ids": ["sha256:%s"]}}"""
+                {"os": "linux", "architecture": "%s", "config": {"Entrypoint": ["/traefik"]},
+                 "rootfs": {"type": "layers", "diff_ids": ["sha256:%s"]}}\
+                """
                         .formatted(
                                 System.getProperty("os.arch").replace("aarch64", "arm64"),
                                 Programs.HOST.output("sha256sum", layer.toString())

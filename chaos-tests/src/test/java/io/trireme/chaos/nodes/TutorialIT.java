@@ -226,18 +226,18 @@ final class TutorialIT {
     private void noteFailure(Throwable failure) throws IOException, InterruptedException {
         System.out.println(step + " FAILED: " + failure.getMessage());
         var named = new AssertionError(step + ": " + failure.getMessage(), failure);
-        failures.add(
-                () -> {
-                    throw named;
-                });
+        failures.add(() -> {
+            throw named;
+        });
         machines.copyJournals(LOGS);
         Result state =
                 machines.type(
                         FIRST,
                         """
-                set +e
-                timeout 30 kubectl get nodes,pods,services,ingresses,events -A -o wide
-                timeout 30 kubectl logs -n trireme-ingress -l app.kubernetes.io/name=traefik --prefix --tail=100""");
+                        set +e
+                        timeout 30 kubectl get nodes,pods,services,ingresses,events -A -o wide
+                        timeout 30 kubectl logs -n trireme-ingress -l app.kubernetes.io/name=traefik --prefix --tail=100\
+                        """);
         Files.writeString(LOGS.resolve(step + ".txt"), state.describe());
     }
 

@@ -18,11 +18,10 @@ final class TutorialPageTest {
     void stepsTypeEveryCommandOfThePage() throws Exception {
         var typed = new ArrayList<String>();
         var tutorial =
-                new Tutorial(
-                        (_, command) -> {
-                            typed.add(command);
-                            return new Result(List.of(command), 0, "trireme join ADDRESS", "");
-                        });
+                new Tutorial((_, command) -> {
+                    typed.add(command);
+                    return new Result(List.of(command), 0, "trireme join ADDRESS", "");
+                });
         long commands = 0;
 
         for (Step step : Step.values()) {

@@ -56,14 +56,12 @@ final class UpgradeCatchUpIT {
                 cluster.restart();
 
                 await().atMost(Duration.ofMinutes(5))
-                        .untilAsserted(
-                                () -> {
-                                    String status = cluster.trireme("operation status").out();
-                                    assertTrue(
-                                            status.matches(
-                                                    "(?s).*upgrade of node-2 to \\S+: finished.*"),
-                                            status);
-                                });
+                        .untilAsserted(() -> {
+                            String status = cluster.trireme("operation status").out();
+                            assertTrue(
+                                    status.matches("(?s).*upgrade of node-2 to \\S+: finished.*"),
+                                    status);
+                        });
             } finally {
                 cluster.copyLogs(Path.of("target", "cluster-logs", "UpgradeCatchUpIT"));
             }

@@ -138,7 +138,8 @@ final class WorkerIdentityIT {
                 """
                 set -- $(ip -4 route show default); new=${3%%.*}.%d
                 ip -4 address flush dev $5 && ip address add $new/24 dev $5 &&
-                ip route replace default via $3 && echo $new"""
+                ip route replace default via $3 && echo $new\
+                """
                         .formatted(host));
     }
 
@@ -148,18 +149,18 @@ final class WorkerIdentityIT {
                 """
                 kubectl run %1$s --image=localhost/trireme/busybox:1 \
                   --overrides='{"spec":{"terminationGracePeriodSeconds":1}}' %2$s &&
-                kubectl wait --for=condition=Ready pod/%1$s --timeout=120s"""
+                kubectl wait --for=condition=Ready pod/%1$s --timeout=120s\
+                """
                         .formatted(name, arguments));
     }
 
     private static void awaitOutput(String machine, String command, String expected) {
         await().atMost(Duration.ofMinutes(2))
                 .pollInterval(Duration.ofSeconds(2))
-                .untilAsserted(
-                        () -> {
-                            var result = machines.type(machine, command);
-                            assertTrue(result.out().contains(expected), result::describe);
-                        });
+                .untilAsserted(() -> {
+                    var result = machines.type(machine, command);
+                    assertTrue(result.out().contains(expected), result::describe);
+                });
     }
 
     private static String succeed(String machine, String command) throws Exception {

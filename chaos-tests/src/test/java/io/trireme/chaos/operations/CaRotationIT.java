@@ -74,18 +74,16 @@ final class CaRotationIT {
             assertPrints("rotate-ca finish", cluster.trireme("status"));
             assertEquals(2, published(admin).size());
             await().atMost(LIMIT)
-                    .untilAsserted(
-                            () -> {
-                                Result report = admin.run("get", "--raw=/trireme/v1/rotation");
-                                assertPrints("kubernetes-admin", report);
-                                assertPrints("system:serviceaccount:default:default", report);
-                            });
+                    .untilAsserted(() -> {
+                        Result report = admin.run("get", "--raw=/trireme/v1/rotation");
+                        assertPrints("kubernetes-admin", report);
+                        assertPrints("system:serviceaccount:default:default", report);
+                    });
             await().atMost(LIMIT)
-                    .until(
-                            () ->
-                                    ClusterTrust.isSignedBy(
-                                            read(certificate).getFirst(),
-                                            read(cluster.admin().ca()).subList(0, 1)));
+                    .until(() ->
+                            ClusterTrust.isSignedBy(
+                                    read(certificate).getFirst(),
+                                    read(cluster.admin().ca()).subList(0, 1)));
 
             Result finish = finishWithOnlyAKubeconfig(cluster, token);
 
@@ -112,11 +110,10 @@ final class CaRotationIT {
             cluster.etcdctl("endpoint", "health").requireSuccess();
             String renewed = leaseTime(admin);
             await().atMost(LIMIT)
-                    .until(
-                            () ->
-                                    !leaseTime(admin).equals(renewed)
-                                            && read(certificate.resolveSibling("ca.crt"))
-                                                    .equals(read(cluster.admin().ca())));
+                    .until(() ->
+                            !leaseTime(admin).equals(renewed)
+                                    && read(certificate.resolveSibling("ca.crt"))
+                                            .equals(read(cluster.admin().ca())));
         }
     }
 

@@ -18,21 +18,21 @@ import java.util.Map;
 final class Laptop {
     private static final String INSTALL =
             """
-        cd "$1"
-        mkdir -p package/bin package/lib
-        mkdir -m 777 home
-        cp "$2/deploy/packaging/trireme" package/bin
-        cp -p "$2/deploy/packaging/launch.sh" "$2"/deploy/target/dist/lib/*.jar package/lib
-            cache=$2/deploy/target/dist/aot/command.aot
-            [ ! -f "$cache" ] || install -D "$cache" package/lib/aot/command.aot
-        as=
-        [ "$(id -u)" != 0 ] || as='setpriv --reuid=65534 --regid=65534 --clear-groups'
-        if $as test -x "$3/bin/java"; then ln -s "$3" package/runtime; else cp -R "$3/." package/runtime; fi
-        echo '#!/bin/sh
-        cd "$HOME" && exec '"$as"' bash ../package/bin/trireme "$@"' >trireme
-        chmod +x trireme login
-        chmod -R a+rX .
-        """;
+            cd "$1"
+            mkdir -p package/bin package/lib
+            mkdir -m 777 home
+            cp "$2/deploy/packaging/trireme" package/bin
+            cp -p "$2/deploy/packaging/launch.sh" "$2"/deploy/target/dist/lib/*.jar package/lib
+                cache=$2/deploy/target/dist/aot/command.aot
+                [ ! -f "$cache" ] || install -D "$cache" package/lib/aot/command.aot
+            as=
+            [ "$(id -u)" != 0 ] || as='setpriv --reuid=65534 --regid=65534 --clear-groups'
+            if $as test -x "$3/bin/java"; then ln -s "$3" package/runtime; else cp -R "$3/." package/runtime; fi
+            echo '#!/bin/sh
+            cd "$HOME" && exec '"$as"' bash ../package/bin/trireme "$@"' >trireme
+            chmod +x trireme login
+            chmod -R a+rX .
+            """;
 
     private Laptop() {}
 

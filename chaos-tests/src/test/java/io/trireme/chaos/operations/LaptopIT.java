@@ -155,19 +155,18 @@ final class LaptopIT {
             assertEquals(200, post(cluster, cluster.adminTls(), "/control", "{'control':'PAUSE'}"));
             // The first step may be running, and take the leader away for a moment.
             await().atMost(LIMIT)
-                    .untilAsserted(
-                            () -> {
-                                assertPrints(
-                                        "operation in progress: restart of 2 machines",
-                                        cluster.trireme("status"));
-                                assertEquals(
-                                        409,
-                                        post(
-                                                cluster,
-                                                cluster.adminTls(),
-                                                "/plan",
-                                                PLAN.formatted("restart", "''")));
-                            });
+                    .untilAsserted(() -> {
+                        assertPrints(
+                                "operation in progress: restart of 2 machines",
+                                cluster.trireme("status"));
+                        assertEquals(
+                                409,
+                                post(
+                                        cluster,
+                                        cluster.adminTls(),
+                                        "/plan",
+                                        PLAN.formatted("restart", "''")));
+                    });
 
             // The command must follow the restart of the only server that its kubeconfig names.
             cluster.awaitStatus(ClusterState::whole, LIMIT);

@@ -8,7 +8,8 @@ final class EventFlood implements Load {
     private static final String EVENT =
             """
             {"metadata":{"generateName":"flood-"},"type":"Warning","reason":"Failed",
-             "involvedObject":{"kind":"Pod","namespace":"events","name":"web"},"message":"%s"}"""
+             "involvedObject":{"kind":"Pod","namespace":"events","name":"web"},"message":"%s"}\
+            """
                     .formatted("The request failed. ".repeat(40));
 
     private RepeatingClients writers;

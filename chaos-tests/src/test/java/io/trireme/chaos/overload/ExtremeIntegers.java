@@ -17,10 +17,11 @@ final class ExtremeIntegers implements Load {
     private record Workload(String group, String resource, String restartPolicy, String fields) {
         String json() {
             return """
-                   {"metadata":{"name":"huge"},"spec":{%s,"template":{
-                    "metadata":{"labels":{"app":"huge"}},
-                    "spec":{"restartPolicy":"%s",
-                     "containers":[{"name":"main","image":"example.test/app:1"}]}}}}"""
+            {"metadata":{"name":"huge"},"spec":{%s,"template":{
+             "metadata":{"labels":{"app":"huge"}},
+             "spec":{"restartPolicy":"%s",
+              "containers":[{"name":"main","image":"example.test/app:1"}]}}}}\
+            """
                     .formatted(fields, restartPolicy);
         }
     }
@@ -40,7 +41,8 @@ final class ExtremeIntegers implements Load {
                             "Never",
                             """
                             "parallelism":2147483647,"completions":2147483647,
-                            "backoffLimit":2147483647"""));
+                            "backoffLimit":2147483647\
+                            """));
 
     @Override
     public void start(Scenario scenario) throws IOException, InterruptedException {
@@ -51,7 +53,8 @@ final class ExtremeIntegers implements Load {
                     .create(
                             Inputs.core(namespace, "resourcequotas"),
                             """
-                            {"metadata":{"name":"few"},"spec":{"hard":{"pods":"%d"}}}"""
+                            {"metadata":{"name":"few"},"spec":{"hard":{"pods":"%d"}}}\
+                            """
                                     .formatted(QUOTA));
             String quota = Inputs.core(namespace, "resourcequotas") + "/few";
             await("the quota is in force")

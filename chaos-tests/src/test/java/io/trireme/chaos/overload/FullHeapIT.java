@@ -121,9 +121,10 @@ final class FullHeapIT {
 
     private static String node(int number) {
         return """
-               {"metadata": {"name": "n%d"},
-                "status": {"conditions": [{"type": "Ready", "status": "True"}], "images": [%s],
-                           "allocatable": {"cpu": "1", "memory": "1Gi", "pods": "100000"}}}"""
+        {"metadata": {"name": "n%d"},
+         "status": {"conditions": [{"type": "Ready", "status": "True"}], "images": [%s],
+                    "allocatable": {"cpu": "1", "memory": "1Gi", "pods": "100000"}}}\
+        """
                 .formatted(
                         number,
                         joined(
@@ -134,10 +135,11 @@ final class FullHeapIT {
     /** Its controller's kind does not exist, so nothing deletes or replaces it. */
     private static String pod(int number) {
         return """
-               {"metadata": {"name": "p%d", "ownerReferences":
-                 [{"apiVersion": "example.test/v1", "kind": "Crew", "name": "a", "uid": "a", "controller": true}]},
-                "spec": {"nodeName": "n0", "tolerations": [{"operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 86400}],
-                         "containers": [{"name": "a", "image": "a", "env": [%s]}]}}"""
+        {"metadata": {"name": "p%d", "ownerReferences":
+          [{"apiVersion": "example.test/v1", "kind": "Crew", "name": "a", "uid": "a", "controller": true}]},
+         "spec": {"nodeName": "n0", "tolerations": [{"operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 86400}],
+                  "containers": [{"name": "a", "image": "a", "env": [%s]}]}}\
+        """
                 .formatted(
                         number,
                         joined(

@@ -90,7 +90,8 @@ final class OverloadIT {
                  "spec":{"replicas":3,"selector":{"matchLabels":{"app":"web"}},
                   "strategy":{"rollingUpdate":{"maxSurge":3}},
                   "template":{"metadata":{"labels":{"app":"web"}},
-                   "spec":{"containers":[{"name":"main","image":"example.test/web:%d"}]}}}}"""
+                   "spec":{"containers":[{"name":"main","image":"example.test/web:%d"}]}}}}\
+                """
                         .formatted(++version);
         long start = System.nanoTime();
         try (var rollout = Rollout.apply(cluster.kubectl(), "web", manifest, LIMIT)) {

@@ -78,10 +78,8 @@ public final class Application {
                         .items()) {
             boolean ready =
                     pod.getStatus().getConditions().stream()
-                            .anyMatch(
-                                    is ->
-                                            is.getType().equals("Ready")
-                                                    && is.getStatus().equals("True"));
+                            .anyMatch(is ->
+                                    is.getType().equals("Ready") && is.getStatus().equals("True"));
             if (ready && !pod.isMarkedForDeletion()) {
                 nodes.put(pod.getMetadata().getName(), pod.getSpec().getNodeName());
             }
@@ -94,12 +92,9 @@ public final class Application {
         return api.get().resource(Pod.class).list(namespace, ListOptions.ALL).items().stream()
                 .flatMap(pod -> pod.getStatus().getContainerStatuses().stream())
                 .flatMap(container -> Stream.ofNullable(container.getState().getWaiting()))
-                .map(
-                        waiting ->
-                                waiting.getReason()
-                                        + (waiting.getMessage() == null
-                                                ? ""
-                                                : ": " + waiting.getMessage()))
+                .map(waiting ->
+                        waiting.getReason()
+                                + (waiting.getMessage() == null ? "" : ": " + waiting.getMessage()))
                 .findFirst();
     }
 

@@ -36,13 +36,11 @@ public record ClientLog(List<Request> requests) {
                 log.lines()
                         .map(LINE::matcher)
                         .filter(Matcher::matches)
-                        .map(
-                                line ->
-                                        new Request(
-                                                nanos(line, 1) + offsetNanos,
-                                                nanos(line, 3) + offsetNanos + TICK_NANOS,
-                                                Optional.of(line.group(5))
-                                                        .filter(pod -> !pod.equals("-"))))
+                        .map(line ->
+                                new Request(
+                                        nanos(line, 1) + offsetNanos,
+                                        nanos(line, 3) + offsetNanos + TICK_NANOS,
+                                        Optional.of(line.group(5)).filter(pod -> !pod.equals("-"))))
                         .sorted(Comparator.comparingLong(Request::startNanos))
                         .toList());
     }

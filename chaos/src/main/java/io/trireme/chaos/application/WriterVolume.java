@@ -31,15 +31,13 @@ public record WriterVolume(Supplier<ApiClient> api, String namespace, String sto
             return Optional.of("the cluster has no StorageClass \"" + storageClass + "\"");
         }
         return api.get().resource(PersistentVolume.class).list("", ListOptions.ALL).items().stream()
-                .filter(
-                        one ->
-                                storageClass.equals(one.getSpec().getStorageClassName())
-                                        && one.getSpec().getClaimRef() == null)
+                .filter(one ->
+                        storageClass.equals(one.getSpec().getStorageClassName())
+                                && one.getSpec().getClaimRef() == null)
                 .findFirst()
-                .map(
-                        one ->
-                                "the writer could take the unclaimed volume %s; reserve it with a claimRef first"
-                                        .formatted(one.getMetadata().getName()));
+                .map(one ->
+                        "the writer could take the unclaimed volume %s; reserve it with a claimRef first"
+                                .formatted(one.getMetadata().getName()));
     }
 
     /** Creates the claim, and makes the pod write to it. */

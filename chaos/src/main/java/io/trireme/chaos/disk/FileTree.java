@@ -117,10 +117,9 @@ final class FileTree {
         inode.content.losePower(survives);
         inode.entries.clear();
         inode.entries.putAll(inode.syncedEntries);
-        inode.entries.forEach(
-                (name, child) -> {
-                    revert(child, survives, reverted);
-                    child.linkedAs(inode, name);
-                });
+        inode.entries.forEach((name, child) -> {
+            revert(child, survives, reverted);
+            child.linkedAs(inode, name);
+        });
     }
 }

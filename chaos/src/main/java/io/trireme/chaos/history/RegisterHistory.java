@@ -161,22 +161,19 @@ public record RegisterHistory(
         return value == lastAcknowledged()
                 || (value > lastAcknowledged()
                         && writes.stream()
-                                .anyMatch(
-                                        write ->
-                                                write.value() == value
-                                                        && write.outcome() == Outcome.UNKNOWN));
+                                .anyMatch(write ->
+                                        write.value() == value
+                                                && write.outcome() == Outcome.UNKNOWN));
     }
 
     /** The number of reads that missed a write which was acknowledged before they began. */
     public long staleReads() {
         return reads.stream()
-                .filter(
-                        read ->
-                                acknowledged()
-                                        .anyMatch(
-                                                write ->
-                                                        write.endNanos() < read.startNanos()
-                                                                && write.value() > read.value()))
+                .filter(read ->
+                        acknowledged()
+                                .anyMatch(write ->
+                                        write.endNanos() < read.startNanos()
+                                                && write.value() > read.value()))
                 .count();
     }
 

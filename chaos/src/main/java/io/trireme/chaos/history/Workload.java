@@ -213,11 +213,10 @@ public final class Workload implements AutoCloseable {
     }
 
     private Future<Void> run(Client client) {
-        return threads.submit(
-                () -> {
-                    client.run();
-                    return null;
-                });
+        return threads.submit(() -> {
+            client.run();
+            return null;
+        });
     }
 
     /** Makes the clients pause longer, or as usual again. */
@@ -321,11 +320,10 @@ public final class Workload implements AutoCloseable {
     /** Of the counter with the fewest: acknowledged writes that began after a moment. */
     public long acknowledgedSince(long nanos) {
         return writes.values().stream()
-                .mapToLong(
-                        all ->
-                                answers(all).stream()
-                                        .filter(answer -> answer.startNanos() >= nanos)
-                                        .count())
+                .mapToLong(all ->
+                        answers(all).stream()
+                                .filter(answer -> answer.startNanos() >= nanos)
+                                .count())
                 .min()
                 .orElseThrow();
     }

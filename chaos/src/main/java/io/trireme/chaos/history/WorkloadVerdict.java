@@ -55,15 +55,14 @@ public record WorkloadVerdict(
     /** What happened to each counter, one line each. */
     public List<String> summary() {
         return histories.stream()
-                .map(
-                        history ->
-                                "%s: %d writes acknowledged, %d unknown, %d rejected; %d reads"
-                                        .formatted(
-                                                history.name(),
-                                                history.count(Outcome.ACKNOWLEDGED),
-                                                history.count(Outcome.UNKNOWN),
-                                                history.count(Outcome.REFUSED),
-                                                history.reads().size()))
+                .map(history ->
+                        "%s: %d writes acknowledged, %d unknown, %d rejected; %d reads"
+                                .formatted(
+                                        history.name(),
+                                        history.count(Outcome.ACKNOWLEDGED),
+                                        history.count(Outcome.UNKNOWN),
+                                        history.count(Outcome.REFUSED),
+                                        history.reads().size()))
                 .toList();
     }
 

@@ -38,15 +38,10 @@ record ApiServerLoss(Loss loss) implements Scenario {
     public Optional<String> needs(Target target) {
         var endpoints = target.endpoints();
         return Scenario.threeServers(target)
-                .or(
-                        () ->
-                                Optional.of("a kubeconfig that names a balancer or virtual IP")
-                                        .filter(
-                                                _ ->
-                                                        endpoints
-                                                                .servers()
-                                                                .containsValue(
-                                                                        endpoints.balancer())));
+                .or(() ->
+                        Optional.of("a kubeconfig that names a balancer or virtual IP")
+                                .filter(_ ->
+                                        endpoints.servers().containsValue(endpoints.balancer())));
     }
 
     @Override

@@ -68,12 +68,10 @@ final class MachineLoss implements Scenario {
     public Optional<String> needs(Target target) {
         return Scenario.threeServers(target)
                 .or(() -> target.needs(Action.KILL_MACHINE))
-                .or(
-                        () ->
-                                target.findImage().isEmpty()
-                                        ? Optional.of(
-                                                "a busybox image in the target file's key image")
-                                        : Optional.empty());
+                .or(() ->
+                        target.findImage().isEmpty()
+                                ? Optional.of("a busybox image in the target file's key image")
+                                : Optional.empty());
     }
 
     @Override
@@ -154,11 +152,8 @@ final class MachineLoss implements Scenario {
             ClientLog log, Fault fault, Map<String, String> oldPods, Optional<String> problem) {
         String summary =
                 log.requests().stream()
-                        .filter(
-                                request ->
-                                        request.pod()
-                                                .filter(pod -> !oldPods.containsKey(pod))
-                                                .isPresent())
+                        .filter(request ->
+                                request.pod().filter(pod -> !oldPods.containsKey(pod)).isPresent())
                         .findFirst()
                         .map(request -> Duration.ofNanos(request.endNanos() - fault.startNanos()))
                         .map(time -> "a new pod served " + seconds(time) + " after the fault")

@@ -127,17 +127,16 @@ final class Restore implements Scenario {
     static List<String> compare(
             Map<String, Long> before, Map<String, Long> restored, Map<String, Long> after) {
         var findings = new ArrayList<String>();
-        before.forEach(
-                (name, least) -> {
-                    Long value = restored.get(name);
-                    if (value == null) {
-                        findings.add(name + " is missing");
-                    } else if (value < least || value > after.getOrDefault(name, least)) {
-                        findings.add(
-                                "%s is %d, but was between %d and %d during the backup"
-                                        .formatted(name, value, least, after.get(name)));
-                    }
-                });
+        before.forEach((name, least) -> {
+            Long value = restored.get(name);
+            if (value == null) {
+                findings.add(name + " is missing");
+            } else if (value < least || value > after.getOrDefault(name, least)) {
+                findings.add(
+                        "%s is %d, but was between %d and %d during the backup"
+                                .formatted(name, value, least, after.get(name)));
+            }
+        });
         return findings;
     }
 

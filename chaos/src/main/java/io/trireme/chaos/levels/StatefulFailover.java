@@ -72,11 +72,10 @@ final class StatefulFailover implements Scenario {
     public String description() {
         return "Stops the agent under a fenced pod, then powers off its next machine."
                 + storageClass
-                        .map(
-                                name ->
-                                        " The pod has a volume of the class "
-                                                + name
-                                                + ", so a watchdog may reset the first machine.")
+                        .map(name ->
+                                " The pod has a volume of the class "
+                                        + name
+                                        + ", so a watchdog may reset the first machine.")
                         .orElse("");
     }
 
@@ -109,11 +108,10 @@ final class StatefulFailover implements Scenario {
         context.onExit("delete the fenced writer", writer::delete);
         context.progress("starting the fenced writer");
         writer.createLedger(nodes.remove(context.random().nextInt(nodes.size())));
-        requireBefore(
-                () ->
-                        writer.isLedgerReady()
-                                ? Optional.empty()
-                                : Optional.of("the ledger's pod is not ready"));
+        requireBefore(() ->
+                writer.isLedgerReady()
+                        ? Optional.empty()
+                        : Optional.of("the ledger's pod is not ready"));
         writer.createWriter(nodes, Duration.ofSeconds(2), volume);
         requireBefore(() -> findMissingWrites(writer, 1, WRITES_MIN));
 
@@ -193,9 +191,8 @@ final class StatefulFailover implements Scenario {
                 DECLARATION_TIME);
         volume.get()
                 .findProof(pod)
-                .ifPresent(
-                        proof ->
-                                context.note("the volume may leave " + node + " because " + proof));
+                .ifPresent(proof ->
+                        context.note("the volume may leave " + node + " because " + proof));
     }
 
     /**
@@ -214,11 +211,10 @@ final class StatefulFailover implements Scenario {
         context.await(
                 "the volume's records",
                 () ->
-                        MachineLoss.tolerant(
-                                () ->
-                                        writer.findStoredRecords().isPresent()
-                                                ? Optional.empty()
-                                                : Optional.of("the pod has not logged them")));
+                        MachineLoss.tolerant(() ->
+                                writer.findStoredRecords().isPresent()
+                                        ? Optional.empty()
+                                        : Optional.of("the pod has not logged them")));
         return new CheckResult(
                 "the volume keeps every synced record",
                 synced.size() + " records",
@@ -272,12 +268,11 @@ final class StatefulFailover implements Scenario {
         return Optional.of(
                 "no new writer; its pod is "
                         + writer.findPod()
-                                .map(
-                                        pod ->
-                                                PodStates.phase(pod)
-                                                        + " on \""
-                                                        + PodStates.node(pod)
-                                                        + "\"")
+                                .map(pod ->
+                                        PodStates.phase(pod)
+                                                + " on \""
+                                                + PodStates.node(pod)
+                                                + "\"")
                                 .orElse("missing"));
     }
 

@@ -91,13 +91,12 @@ final class HtmlReport {
                                                 .formatted(run.seed()))
                                 .leaf("pre", run.command()));
         run.life()
-                .ifPresent(
-                        life ->
-                                html.element(
-                                        "section",
-                                        () ->
-                                                html.leaf("h2", "The plan")
-                                                        .leaf("pre", life.plan().toString())));
+                .ifPresent(life ->
+                        html.element(
+                                "section",
+                                () ->
+                                        html.leaf("h2", "The plan")
+                                                .leaf("pre", life.plan().toString())));
     }
 
     private void summary() {

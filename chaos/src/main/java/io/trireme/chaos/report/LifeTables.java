@@ -22,13 +22,12 @@ record LifeTables(Markup html, LifeSummary life) {
                         "class",
                         "scroll");
         life.leftOut()
-                .forEach(
-                        (step, needs) ->
-                                html.leaf(
-                                        "p",
-                                        step + " was left out: it needs " + needs + ".",
-                                        "class",
-                                        "muted"));
+                .forEach((step, needs) ->
+                        html.leaf(
+                                "p",
+                                step + " was left out: it needs " + needs + ".",
+                                "class",
+                                "muted"));
     }
 
     private void rows() {

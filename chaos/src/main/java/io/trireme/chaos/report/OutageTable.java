@@ -38,14 +38,11 @@ final class OutageTable {
     /** Writes the faults of the whole run, grouped by kind. */
     void writeAll() {
         html.leaf("h2", "Outage of each fault");
-        table(
-                () -> {
-                    for (FaultResult.Kind kind : FaultResult.Kind.values()) {
-                        group(
-                                kind,
-                                rows.stream().filter(row -> row.fault().kind() == kind).toList());
-                    }
-                });
+        table(() -> {
+            for (FaultResult.Kind kind : FaultResult.Kind.values()) {
+                group(kind, rows.stream().filter(row -> row.fault().kind() == kind).toList());
+            }
+        });
         html.leaf(
                 "p",
                 "An outage is the longest time without a success; the application's lasts until its last failed request. A dash means not measured.",
@@ -55,20 +52,12 @@ final class OutageTable {
 
     void writeScenario(int scenario) {
         List<Row> own = rows.stream().filter(row -> row.scenario() == scenario).toList();
-        table(
-                () ->
-                        html.element(
-                                "tbody",
-                                () ->
-                                        own.forEach(
-                                                row ->
-                                                        row(
-                                                                row,
-                                                                () ->
-                                                                        html.text(
-                                                                                id(
-                                                                                        row.fault()
-                                                                                                .kind()))))));
+        table(() ->
+                html.element(
+                        "tbody",
+                        () ->
+                                own.forEach(
+                                        row -> row(row, () -> html.text(id(row.fault().kind()))))));
     }
 
     private void table(Runnable body) {

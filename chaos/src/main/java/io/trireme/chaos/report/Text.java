@@ -43,14 +43,13 @@ final class Text {
         var out = new StringBuilder(masked.length());
         masked.replace("\r\n", "\n")
                 .codePoints()
-                .forEach(
-                        point -> {
-                            if (isPrintable(point)) {
-                                out.appendCodePoint(point);
-                            } else {
-                                out.append("\\u%04X".formatted(point));
-                            }
-                        });
+                .forEach(point -> {
+                    if (isPrintable(point)) {
+                        out.appendCodePoint(point);
+                    } else {
+                        out.append("\\u%04X".formatted(point));
+                    }
+                });
         return out.toString();
     }
 

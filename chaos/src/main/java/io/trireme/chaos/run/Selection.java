@@ -62,25 +62,21 @@ public record Selection(List<Scenario> catalogue, List<String> names) {
                 names.isEmpty()
                         && scenario.level().equals(OptionalInt.of(MAINTENANCE_LEVEL))
                         && catalogue.stream()
-                                .anyMatch(
-                                        lower ->
-                                                lower.level().orElse(MAINTENANCE_LEVEL)
-                                                                < MAINTENANCE_LEVEL
-                                                        && lacks(lower, target).isPresent());
+                                .anyMatch(lower ->
+                                        lower.level().orElse(MAINTENANCE_LEVEL) < MAINTENANCE_LEVEL
+                                                && lacks(lower, target).isPresent());
         return lacks(scenario, target)
-                .or(
-                        () ->
-                                Optional.of("all lower levels, or its name on the command line")
-                                        .filter(_ -> unreachable));
+                .or(() ->
+                        Optional.of("all lower levels, or its name on the command line")
+                                .filter(_ -> unreachable));
     }
 
     private static Optional<String> lacks(Scenario scenario, Target target) {
         return scenario.needs(target)
-                .or(
-                        () ->
-                                scenario.actions().stream()
-                                        .flatMap(action -> target.needs(action).stream())
-                                        .findFirst());
+                .or(() ->
+                        scenario.actions().stream()
+                                .flatMap(action -> target.needs(action).stream())
+                                .findFirst());
     }
 
     /**
@@ -117,11 +113,10 @@ public record Selection(List<Scenario> catalogue, List<String> names) {
                 servers.computeIfAbsent(target.script(action, server), _ -> new ArrayList<>())
                         .add(server);
             }
-            servers.forEach(
-                    (script, names) -> {
-                        lines.add("  " + action.key() + " (" + String.join(", ", names) + ")");
-                        script.lines().forEach(line -> lines.add("      " + line));
-                    });
+            servers.forEach((script, names) -> {
+                lines.add("  " + action.key() + " (" + String.join(", ", names) + ")");
+                script.lines().forEach(line -> lines.add("      " + line));
+            });
         }
         lines.addAll(
                 List.of("", "The workload gets a new namespace, which is deleted afterwards."));

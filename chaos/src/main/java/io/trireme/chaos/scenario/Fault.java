@@ -153,14 +153,13 @@ public final class Fault {
         }
         var line = new StringJoiner(", ", "outage: ", "");
         outages.get()
-                .forEach(
-                        (of, outage) ->
-                                line.add(
-                                        String.format(
-                                                Locale.ROOT,
-                                                "%s %.2f s",
-                                                of.name().toLowerCase(Locale.ROOT),
-                                                outage.length().toMillis() / 1e3)));
+                .forEach((of, outage) ->
+                        line.add(
+                                String.format(
+                                        Locale.ROOT,
+                                        "%s %.2f s",
+                                        of.name().toLowerCase(Locale.ROOT),
+                                        outage.length().toMillis() / 1e3)));
         session.progress().accept(line.toString());
     }
 

@@ -75,16 +75,15 @@ record Load(Workload workload, Probes probes, Measurements measurements, StatusR
         workload.requireAllAtWork();
         var out = new ArrayList<String>();
         outages(new Window(nanos, nanos, System.nanoTime()), everyClient)
-                .forEach(
-                        (of, outage) -> {
-                            if (!outage.recovered()) {
-                                out.add(
-                                        of.name().toLowerCase(Locale.ROOT)
-                                                + probes.findError(of)
-                                                        .map(error -> " (" + error + ")")
-                                                        .orElse(""));
-                            }
-                        });
+                .forEach((of, outage) -> {
+                    if (!outage.recovered()) {
+                        out.add(
+                                of.name().toLowerCase(Locale.ROOT)
+                                        + probes.findError(of)
+                                                .map(error -> " (" + error + ")")
+                                                .orElse(""));
+                    }
+                });
         return out.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", out));
     }
 

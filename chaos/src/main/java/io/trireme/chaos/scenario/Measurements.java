@@ -80,13 +80,12 @@ final class Measurements {
 
     List<Sample> samples(long sinceNanos) {
         return requests.stream()
-                .map(
-                        one ->
-                                new Sample(
-                                        one.of(),
-                                        Duration.ofNanos(one.startNanos() - sinceNanos),
-                                        Duration.ofNanos(one.endNanos() - one.startNanos()),
-                                        one.status()))
+                .map(one ->
+                        new Sample(
+                                one.of(),
+                                Duration.ofNanos(one.startNanos() - sinceNanos),
+                                Duration.ofNanos(one.endNanos() - one.startNanos()),
+                                one.status()))
                 .toList();
     }
 }

@@ -57,14 +57,13 @@ public final class ScenarioRun {
         var survivor = new Survivor(session);
         try (var load = Load.start(session, scenario.name(), survivor)) {
             var context = new ScenarioContext(session, scenario.name(), load, survivor);
-            attempt(
-                    () -> {
-                        context.awaitLoad();
-                        scenario.run(context);
-                        for (Fault fault : context.faults) {
-                            fault.heal();
-                        }
-                    });
+            attempt(() -> {
+                context.awaitLoad();
+                scenario.run(context);
+                for (Fault fault : context.faults) {
+                    fault.heal();
+                }
+            });
             context.faults.forEach(fault -> fault.result(startNanos).ifPresent(faults::add));
             context.faults.forEach(fault -> fault.findDegradation().ifPresent(load.status()::add));
             notes.addAll(context.notes);

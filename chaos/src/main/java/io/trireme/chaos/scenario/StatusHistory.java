@@ -64,16 +64,13 @@ record StatusHistory(
         injected.forEach(fault -> findMissingCause(fault).ifPresent(findings::add));
         for (Faulty fault : injected.isEmpty() ? all : injected) {
             findNaming(fault)
-                    .ifPresent(
-                            first ->
-                                    summary.add(
-                                            "named %s after %s (%s)"
-                                                    .formatted(
-                                                            fault.server(),
-                                                            seconds(
-                                                                    first.endNanos()
-                                                                            - fault.startNanos()),
-                                                            firstCause(first, fault.server()))));
+                    .ifPresent(first ->
+                            summary.add(
+                                    "named %s after %s (%s)"
+                                            .formatted(
+                                                    fault.server(),
+                                                    seconds(first.endNanos() - fault.startNanos()),
+                                                    firstCause(first, fault.server()))));
         }
         return new CheckResult("status", summary.toString(), findings);
     }
@@ -132,14 +129,13 @@ record StatusHistory(
                 .filter(reading -> reading.startNanos() - fault.startNanos() > grace)
                 .filter(reading -> reading.report().callsHealthy(fault.server()))
                 .max(Comparator.comparingLong(Reading::startNanos))
-                .map(
-                        last ->
-                                "%s reported %s as healthy %s into its fault; the limit was %s"
-                                        .formatted(
-                                                last.source(),
-                                                fault.server(),
-                                                seconds(last.startNanos() - fault.startNanos()),
-                                                seconds(grace)));
+                .map(last ->
+                        "%s reported %s as healthy %s into its fault; the limit was %s"
+                                .formatted(
+                                        last.source(),
+                                        fault.server(),
+                                        seconds(last.startNanos() - fault.startNanos()),
+                                        seconds(grace)));
     }
 
     private Optional<String> findMissingCause(Faulty fault) {
@@ -164,10 +160,9 @@ record StatusHistory(
         long slowest =
                 polls.stream()
                         .filter(poll -> !poll.server().equals(fault.server()))
-                        .filter(
-                                poll ->
-                                        poll.endNanos() >= fault.startNanos()
-                                                && poll.startNanos() <= fault.endNanos())
+                        .filter(poll ->
+                                poll.endNanos() >= fault.startNanos()
+                                        && poll.startNanos() <= fault.endNanos())
                         .mapToLong(poll -> poll.endNanos() - poll.startNanos())
                         .reduce(0, Math::max);
         return Math.min(GRACE_MIN.toNanos() + SLOWNESS_FACTOR * slowest, GRACE_MAX.toNanos());

@@ -111,10 +111,8 @@ final class StatusRecorder implements AutoCloseable {
     private boolean commandReports(String victim) {
         long start = System.nanoTime();
         Optional<StatusReport> report = session.target().runStatus();
-        report.ifPresent(
-                found ->
-                        readings.add(
-                                new Reading("trireme status", start, System.nanoTime(), found)));
+        report.ifPresent(found ->
+                readings.add(new Reading("trireme status", start, System.nanoTime(), found)));
         return report.filter(found -> found.callsHealthy(victim)).isEmpty();
     }
 

@@ -81,10 +81,9 @@ public final class CommandTarget implements Target {
         return file.machines().stream()
                 .filter(machine -> !machine.commands().containsKey(action))
                 .findFirst()
-                .map(
-                        machine ->
-                                "the command %s for %s in the target file"
-                                        .formatted(action.key(), machine.name()));
+                .map(machine ->
+                        "the command %s for %s in the target file"
+                                .formatted(action.key(), machine.name()));
     }
 
     /** The command as the user wrote it. */

@@ -103,31 +103,27 @@ public final class LocalMachine {
 
     /** Reads the configuration again, after a command has changed it. */
     public void readConfiguration() throws IOException {
-        withFiles(
-                () ->
-                        configuration =
-                                (ObjectNode)
-                                        YamlTrees.parse(Files.readAllBytes(configurationFile()))
-                                                .value());
+        withFiles(() ->
+                configuration =
+                        (ObjectNode)
+                                YamlTrees.parse(Files.readAllBytes(configurationFile())).value());
     }
 
     public void configure(ObjectNode next) throws IOException {
-        withFiles(
-                () -> {
-                    Directories.write(configurationFile(), yaml(next));
-                    configuration = next.deepCopy();
-                });
+        withFiles(() -> {
+            Directories.write(configurationFile(), yaml(next));
+            configuration = next.deepCopy();
+        });
     }
 
     /** The commands edit a configuration only if each key begins a line. */
     public static String yaml(JsonNode mapping) {
         return mapping.propertyStream()
-                .map(
-                        entry ->
-                                entry.getKey()
-                                        + (entry.getValue().isObject()
-                                                ? ":\n" + yaml(entry.getValue()).indent(2)
-                                                : ": " + entry.getValue() + "\n"))
+                .map(entry ->
+                        entry.getKey()
+                                + (entry.getValue().isObject()
+                                        ? ":\n" + yaml(entry.getValue()).indent(2)
+                                        : ": " + entry.getValue() + "\n"))
                 .collect(Collectors.joining());
     }
 
@@ -154,14 +150,13 @@ public final class LocalMachine {
 
     /** Deletes everything but the configuration. The server must be stopped. */
     public void erase() throws IOException {
-        withFiles(
-                () -> {
-                    for (Path entry : Directories.list(directory())) {
-                        if (!entry.equals(configurationFile())) {
-                            Directories.delete(entry);
-                        }
-                    }
-                });
+        withFiles(() -> {
+            for (Path entry : Directories.list(directory())) {
+                if (!entry.equals(configurationFile())) {
+                    Directories.delete(entry);
+                }
+            }
+        });
     }
 
     /** Copies the disk as it is at one moment, without the configuration. */

@@ -109,10 +109,8 @@ public final class LocalService {
 
     /** Whether the process has exited with a code after which it is not started again. */
     public boolean hasGivenUp() {
-        return child.filter(
-                                process ->
-                                        !process.isAlive()
-                                                && FINAL_EXITS.contains(process.exitValue()))
+        return child.filter(process ->
+                        !process.isAlive() && FINAL_EXITS.contains(process.exitValue()))
                         .isPresent()
                 && !isRunning();
     }
@@ -205,10 +203,8 @@ public final class LocalService {
                     processes
                             .require(machine)
                             .children()
-                            .filter(
-                                    process ->
-                                            LocalProcesses.read(process, "cmdline")
-                                                    .containsAll(arguments))
+                            .filter(process ->
+                                    LocalProcesses.read(process, "cmdline").containsAll(arguments))
                             .findFirst();
         } while (agent.isEmpty() && System.nanoTime() - nextStartNanos < 0);
         return agent;

@@ -283,10 +283,8 @@ public final class LocalTarget implements Target {
     public Optional<Runnable> findUpgrade() {
         String build = launcher.script().getParent().toString();
         return startedByOldBuild && runsOperations()
-                ? Optional.of(
-                        () ->
-                                launcher.run(directory, "upgrade apply", build, "--yes")
-                                        .requireSuccess())
+                ? Optional.of(() ->
+                        launcher.run(directory, "upgrade apply", build, "--yes").requireSuccess())
                 : Optional.empty();
     }
 

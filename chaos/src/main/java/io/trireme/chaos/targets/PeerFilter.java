@@ -21,10 +21,11 @@ record PeerFilter(LocalProcesses processes) {
     void cut(LocalMachine from, LocalMachine to) {
         nft(
                 """
- table %1$s { chain output { type filter hook output priority 0;
-   meta skgid %2$d tcp dport { %3$d, %4$d } ct mark set %2$d;
-   meta skgid %2$d ip daddr %5$s tcp dport %6$d ct mark set %2$d;
-   ct mark %2$d drop; }; }"""
+                table %1$s { chain output { type filter hook output priority 0;
+                  meta skgid %2$d tcp dport { %3$d, %4$d } ct mark set %2$d;
+                  meta skgid %2$d ip daddr %5$s tcp dport %6$d ct mark set %2$d;
+                  ct mark %2$d drop; }; }\
+                """
                         .formatted(
                                 TABLE,
                                 from.group(),

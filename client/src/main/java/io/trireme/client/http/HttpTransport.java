@@ -140,12 +140,11 @@ public final class HttpTransport implements ApiTransport {
      */
     private void failSilentStreams(URI server, long since, IOException timeout) {
         var cause = new IOException("a call to " + server + " timed out", timeout);
-        streams.forEach(
-                (stream, authority) -> {
-                    if (authority.equals(server.getAuthority())) {
-                        stream.failIfSilentSince(since, cause);
-                    }
-                });
+        streams.forEach((stream, authority) -> {
+            if (authority.equals(server.getAuthority())) {
+                stream.failIfSilentSince(since, cause);
+            }
+        });
     }
 
     private <B, R> R exchange(ApiCall call, BodyHandler<B> handler, Reading<B, R> reading)

@@ -81,13 +81,12 @@ final class CachedInformer<T extends HasMetadata> implements Informer<T> {
         }
         batch.replacement().ifPresent(this::replaceAll);
         batch.changes()
-                .forEach(
-                        (key, change) -> {
-                            switch (change) {
-                                case DeltaQueue.Present<T>(var object) -> put(key, object);
-                                case DeltaQueue.Gone<T>(var lastState) -> remove(key, lastState);
-                            }
-                        });
+                .forEach((key, change) -> {
+                    switch (change) {
+                        case DeltaQueue.Present<T>(var object) -> put(key, object);
+                        case DeltaQueue.Gone<T>(var lastState) -> remove(key, lastState);
+                    }
+                });
         synchronized (progress) {
             resourceVersion = batch.resourceVersion();
             synced = synced || batch.replacement().isPresent();
@@ -123,11 +122,10 @@ final class CachedInformer<T extends HasMetadata> implements Informer<T> {
 
     private void remove(ObjectKey key, T lastState) {
         indexer.remove(key)
-                .ifPresent(
-                        before -> {
-                            T last = sameUid(before, lastState) ? lastState : before;
-                            tellAll(handler -> handler.deleted(last));
-                        });
+                .ifPresent(before -> {
+                    T last = sameUid(before, lastState) ? lastState : before;
+                    tellAll(handler -> handler.deleted(last));
+                });
     }
 
     private static boolean sameUid(HasMetadata a, HasMetadata b) {

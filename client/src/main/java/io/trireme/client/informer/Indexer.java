@@ -96,46 +96,43 @@ final class Indexer<T extends HasMetadata> {
     }
 
     void addIndex(String name, Function<T, List<String>> valuesOf) {
-        locked(
-                () -> {
-                    if (!indexes.containsKey(name)) {
-                        var index = new Index<>(valuesOf);
-                        objects.forEach(index::put);
-                        indexes.put(name, index);
-                    }
-                    return name;
-                });
+        locked(() -> {
+            if (!indexes.containsKey(name)) {
+                var index = new Index<>(valuesOf);
+                objects.forEach(index::put);
+                indexes.put(name, index);
+            }
+            return name;
+        });
     }
 
     /** Returns what was there before. */
     Optional<T> put(ObjectKey key, T object) {
-        return locked(
-                () -> {
-                    T before = objects.get(key);
-                    for (var index : indexes.values()) {
-                        if (before == null) {
-                            index.put(key, object);
-                        } else {
-                            index.replace(key, before, object);
-                        }
-                    }
-                    // Last, so that a write that failed half way can be made again.
-                    objects.put(key, object);
-                    return Optional.ofNullable(before);
-                });
+        return locked(() -> {
+            T before = objects.get(key);
+            for (var index : indexes.values()) {
+                if (before == null) {
+                    index.put(key, object);
+                } else {
+                    index.replace(key, before, object);
+                }
+            }
+            // Last, so that a write that failed half way can be made again.
+            objects.put(key, object);
+            return Optional.ofNullable(before);
+        });
     }
 
     /** Returns what was there before. */
     Optional<T> remove(ObjectKey key) {
-        return locked(
-                () -> {
-                    T before = objects.get(key);
-                    if (before != null) {
-                        indexes.values().forEach(index -> index.remove(key, before));
-                        objects.remove(key);
-                    }
-                    return Optional.ofNullable(before);
-                });
+        return locked(() -> {
+            T before = objects.get(key);
+            if (before != null) {
+                indexes.values().forEach(index -> index.remove(key, before));
+                objects.remove(key);
+            }
+            return Optional.ofNullable(before);
+        });
     }
 
     Optional<T> find(ObjectKey key) {
@@ -151,37 +148,34 @@ final class Indexer<T extends HasMetadata> {
     }
 
     List<T> listNamespace(String namespace) {
-        return reading(
-                () -> {
-                    // The next namespace in order begins behind a character that no name has.
-                    NavigableMap<ObjectKey, T> part =
-                            objects.subMap(
-                                    new ObjectKey(namespace, ""),
-                                    true,
-                                    new ObjectKey(namespace + '\0', ""),
-                                    false);
-                    return copy(part.values());
-                });
+        return reading(() -> {
+            // The next namespace in order begins behind a character that no name has.
+            NavigableMap<ObjectKey, T> part =
+                    objects.subMap(
+                            new ObjectKey(namespace, ""),
+                            true,
+                            new ObjectKey(namespace + '\0', ""),
+                            false);
+            return copy(part.values());
+        });
     }
 
     boolean isEmpty(String namespace) {
-        return reading(
-                () -> {
-                    ObjectKey first = objects.ceilingKey(new ObjectKey(namespace, ""));
-                    return first == null || !first.namespace().equals(namespace);
-                });
+        return reading(() -> {
+            ObjectKey first = objects.ceilingKey(new ObjectKey(namespace, ""));
+            return first == null || !first.namespace().equals(namespace);
+        });
     }
 
     List<T> byIndex(String name, String value) {
-        return reading(
-                () -> {
-                    var index = indexes.get(name);
-                    if (index == null) {
-                        throw new IllegalArgumentException("no such index: " + name);
-                    }
-                    var found = index.byValue.get(value);
-                    return found == null ? List.of() : copy(found.values());
-                });
+        return reading(() -> {
+            var index = indexes.get(name);
+            if (index == null) {
+                throw new IllegalArgumentException("no such index: " + name);
+            }
+            var found = index.byValue.get(value);
+            return found == null ? List.of() : copy(found.values());
+        });
     }
 
     private List<T> copy(Collection<T> values) {

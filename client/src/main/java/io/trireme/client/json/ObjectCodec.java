@@ -57,10 +57,9 @@ public final class ObjectCodec {
                 .disable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
                 .disable(DateTimeFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
                 // Values of a map stay even when null: a null in a patch means removal.
-                .changeDefaultPropertyInclusion(
-                        _ ->
-                                JsonInclude.Value.construct(
-                                        JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
+                .changeDefaultPropertyInclusion(_ ->
+                        JsonInclude.Value.construct(
+                                JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
                 .build();
     }
 

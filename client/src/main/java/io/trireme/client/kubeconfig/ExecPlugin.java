@@ -156,11 +156,10 @@ final class ExecPlugin {
         }
         return new Result(
                 token,
-                certificate.map(
-                        pem ->
-                                new Identity(
-                                        Pem.certificates(pem.getBytes(UTF_8)),
-                                        Pem.privateKey(key.get().getBytes(UTF_8)))),
+                certificate.map(pem ->
+                        new Identity(
+                                Pem.certificates(pem.getBytes(UTF_8)),
+                                Pem.privateKey(key.get().getBytes(UTF_8)))),
                 findText(status, "expirationTimestamp").map(Instant::parse).orElse(Instant.MAX));
     }
 

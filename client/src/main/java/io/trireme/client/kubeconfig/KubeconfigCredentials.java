@@ -153,15 +153,13 @@ public final class KubeconfigCredentials implements Credentials {
         named.addSubjectAlternativeName(
                 name.matches("[0-9.]+|.*:.*") ? IP_ADDRESS : DNS_NAME, name);
         List<?> wildcard = List.of(DNS_NAME, name.replaceFirst("^[^.]+", "*"));
-        return SslContexts.checking(
-                (chain, type) -> {
-                    cas.checkServerTrusted(chain, type);
-                    var names = chain[0].getSubjectAlternativeNames();
-                    if (names == null || !(named.match(chain[0]) || names.contains(wildcard))) {
-                        throw new CertificateException(
-                                "the server's certificate is not valid for the tls-server-name "
-                                        + name);
-                    }
-                });
+        return SslContexts.checking((chain, type) -> {
+            cas.checkServerTrusted(chain, type);
+            var names = chain[0].getSubjectAlternativeNames();
+            if (names == null || !(named.match(chain[0]) || names.contains(wildcard))) {
+                throw new CertificateException(
+                        "the server's certificate is not valid for the tls-server-name " + name);
+            }
+        });
     }
 }

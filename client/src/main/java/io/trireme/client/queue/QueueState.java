@@ -40,11 +40,10 @@ final class QueueState<K> {
     private final Map<K, Delayed<K>> delayedByKey = new HashMap<>();
 
     private final PriorityQueue<Delayed<K>> delayed =
-            new PriorityQueue<>(
-                    (a, b) -> {
-                        int byTime = Long.signum(a.dueAt() - b.dueAt());
-                        return byTime != 0 ? byTime : Long.compare(a.order(), b.order());
-                    });
+            new PriorityQueue<>((a, b) -> {
+                int byTime = Long.signum(a.dueAt() - b.dueAt());
+                return byTime != 0 ? byTime : Long.compare(a.order(), b.order());
+            });
     private long order;
 
     QueueState(RetryPolicy policy, long now) {

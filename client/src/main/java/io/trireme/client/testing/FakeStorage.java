@@ -80,13 +80,9 @@ final class FakeStorage {
     /** The present objects, each as if it had just been added. */
     List<Change> present(FakeRequest request) {
         return select(request).stream()
-                .map(
-                        one ->
-                                new Change(
-                                        revision,
-                                        request.collection(),
-                                        Optional.empty(),
-                                        Optional.of(one)))
+                .map(one ->
+                        new Change(
+                                revision, request.collection(), Optional.empty(), Optional.of(one)))
                 .toList();
     }
 

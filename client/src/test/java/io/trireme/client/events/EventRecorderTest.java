@@ -73,12 +73,11 @@ class EventRecorderTest {
     void noteIsWrittenOnceAnUnavailableServerServesAgain() {
         var server = new FakeApiServer(InstantSource.system());
         var unavailable = new AtomicBoolean(true);
-        server.intercept(
-                _ -> {
-                    if (unavailable.getAndSet(false)) {
-                        throw new ApiClientException(ApiStatus.unavailable("no leader", 1));
-                    }
-                });
+        server.intercept(_ -> {
+            if (unavailable.getAndSet(false)) {
+                throw new ApiClientException(ApiStatus.unavailable("no leader", 1));
+            }
+        });
         var metrics = new MetricRegistry();
         try (var recorder =
                 ApiEventRecorder.open(
@@ -188,24 +187,21 @@ class EventRecorderTest {
                 .sorted(
                         Comparator.comparingLong(
                                 event -> Long.parseLong(event.getMetadata().getResourceVersion())))
-                .forEach(
-                        event ->
-                                written.computeIfAbsent(
-                                                event.getInvolvedObject().getName(),
-                                                _ -> new ArrayList<>())
-                                        .add(event.getReason()));
+                .forEach(event ->
+                        written.computeIfAbsent(
+                                        event.getInvolvedObject().getName(), _ -> new ArrayList<>())
+                                .add(event.getReason()));
         assertEquals(Collections.nCopies(400, reasons), List.copyOf(written.values()));
     }
 
     @Test
     void closeCountsTheEventsThatAStuckServerDidNotTake() {
         var server = new FakeApiServer(InstantSource.system());
-        server.intercept(
-                _ -> {
-                    while (!Thread.currentThread().isInterrupted()) {
-                        LockSupport.park();
-                    }
-                });
+        server.intercept(_ -> {
+            while (!Thread.currentThread().isInterrupted()) {
+                LockSupport.park();
+            }
+        });
         var metrics = new MetricRegistry();
         var recorder =
                 ApiEventRecorder.open(

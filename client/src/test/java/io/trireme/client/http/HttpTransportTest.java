@@ -78,13 +78,12 @@ class HttpTransportTest {
                         .getParallelism();
         var busy = new CountDownLatch(carriers);
         for (int i = 0; i < carriers; i++) {
-            threads.execute(
-                    () -> {
-                        busy.countDown();
-                        while (over.getCount() > 0) {
-                            Thread.onSpinWait();
-                        }
-                    });
+            threads.execute(() -> {
+                busy.countDown();
+                while (over.getCount() > 0) {
+                    Thread.onSpinWait();
+                }
+            });
         }
         busy.await();
 
@@ -126,17 +125,16 @@ class HttpTransportTest {
 
     @Test
     void callCarriesHeadersAndTheClientCertificate() throws InterruptedException {
-        serve(
-                exchange -> {
-                    var tls = (HttpsExchange) exchange;
-                    String answer =
-                            tls.getSSLSession().getPeerPrincipal().getName()
-                                    + " "
-                                    + exchange.getRequestHeaders().getFirst("user-agent")
-                                    + " "
-                                    + new String(exchange.getRequestBody().readAllBytes(), UTF_8);
-                    reply(exchange, 201, answer);
-                });
+        serve(exchange -> {
+            var tls = (HttpsExchange) exchange;
+            String answer =
+                    tls.getSSLSession().getPeerPrincipal().getName()
+                            + " "
+                            + exchange.getRequestHeaders().getFirst("user-agent")
+                            + " "
+                            + new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+            reply(exchange, 201, answer);
+        });
 
         var response =
                 transport.call(
@@ -174,11 +172,10 @@ class HttpTransportTest {
     @Test
     void brokenWriteIsNotRepeatedAndItsOutcomeIsUnknown() throws Exception {
         var seen = new AtomicInteger();
-        serve(
-                exchange -> {
-                    seen.incrementAndGet();
-                    exchange.close();
-                });
+        serve(exchange -> {
+            seen.incrementAndGet();
+            exchange.close();
+        });
         try (var more = new HttpTransport(config(uri(), uri()))) {
             var failure = assertThrows(ApiUnreachableException.class, () -> more.call(post()));
 
@@ -191,16 +188,15 @@ class HttpTransportTest {
     @Test
     void brokenReadIsRepeatedEvenIfThereIsOneAddress() throws InterruptedException {
         var seen = new AtomicInteger();
-        serve(
-                exchange -> {
-                    if (seen.incrementAndGet() == 1) {
-                        exchange.sendResponseHeaders(200, 100);
-                        exchange.getResponseBody().write("half".getBytes(UTF_8));
-                        exchange.close();
-                    } else {
-                        reply(exchange, 200, "whole");
-                    }
-                });
+        serve(exchange -> {
+            if (seen.incrementAndGet() == 1) {
+                exchange.sendResponseHeaders(200, 100);
+                exchange.getResponseBody().write("half".getBytes(UTF_8));
+                exchange.close();
+            } else {
+                reply(exchange, 200, "whole");
+            }
+        });
 
         assertEquals("whole", new String(transport.call(ApiCall.get("/x")).body(), UTF_8));
         assertEquals(2, seen.get());
@@ -209,16 +205,15 @@ class HttpTransportTest {
     @Test
     void brokenReadOfTheHistoryIsNotRepeated() {
         var seen = new AtomicInteger();
-        serve(
-                exchange -> {
-                    if (exchange.getRequestURI().getPath().equals("/version")) {
-                        reply(exchange, 200, "up");
-                    } else {
-                        seen.incrementAndGet();
-                        exchange.sendResponseHeaders(200, 100);
-                        exchange.close();
-                    }
-                });
+        serve(exchange -> {
+            if (exchange.getRequestURI().getPath().equals("/version")) {
+                reply(exchange, 200, "up");
+            } else {
+                seen.incrementAndGet();
+                exchange.sendResponseHeaders(200, 100);
+                exchange.close();
+            }
+        });
 
         var failed =
                 assertThrows(
@@ -239,22 +234,18 @@ class HttpTransportTest {
 
     @Test
     void callWhoseAnswerStopsInTheMiddleEndsAtItsLimit() {
-        serve(
-                exchange -> {
-                    exchange.sendResponseHeaders(200, 100);
-                    exchange.getResponseBody().write("half".getBytes(UTF_8));
-                    exchange.getResponseBody().flush();
-                    awaitOver();
-                });
+        serve(exchange -> {
+            exchange.sendResponseHeaders(200, 100);
+            exchange.getResponseBody().write("half".getBytes(UTF_8));
+            exchange.getResponseBody().flush();
+            awaitOver();
+        });
         try (var hasty = hasty(Duration.ofSeconds(2))) {
             // The limit includes the handshake, which may take longer on a busy machine.
             await().atMost(Duration.ofMinutes(1))
-                    .until(
-                            () ->
-                                    assertThrows(
-                                                    ApiUnreachableException.class,
-                                                    () -> hasty.call(post()))
-                                            .outcomeUnknown());
+                    .until(() ->
+                            assertThrows(ApiUnreachableException.class, () -> hasty.call(post()))
+                                    .outcomeUnknown());
         }
     }
 
@@ -293,16 +284,15 @@ class HttpTransportTest {
 
     @Test
     void streamGivesLinesAsTheyCome() throws InterruptedException {
-        serve(
-                exchange -> {
-                    exchange.sendResponseHeaders(200, 0);
-                    var out = exchange.getResponseBody();
-                    for (var part : List.of("on", "e\ntwo\n", "\nth", "ree")) {
-                        out.write(part.getBytes(UTF_8));
-                        out.flush();
-                    }
-                    exchange.close();
-                });
+        serve(exchange -> {
+            exchange.sendResponseHeaders(200, 0);
+            var out = exchange.getResponseBody();
+            for (var part : List.of("on", "e\ntwo\n", "\nth", "ree")) {
+                out.write(part.getBytes(UTF_8));
+                out.flush();
+            }
+            exchange.close();
+        });
 
         try (var stream = transport.stream(ApiCall.get("/watch"))) {
             assertEquals(200, stream.status());
@@ -316,13 +306,12 @@ class HttpTransportTest {
 
     @Test
     void silentStreamEndsAtTheIdleLimit() throws InterruptedException {
-        serve(
-                exchange -> {
-                    exchange.sendResponseHeaders(200, 0);
-                    exchange.getResponseBody().write("one\n".getBytes(UTF_8));
-                    exchange.getResponseBody().flush();
-                    awaitOver();
-                });
+        serve(exchange -> {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write("one\n".getBytes(UTF_8));
+            exchange.getResponseBody().flush();
+            awaitOver();
+        });
         var limits = Duration.ofSeconds(5);
         try (var hasty =
                         new HttpTransport(
@@ -336,14 +325,13 @@ class HttpTransportTest {
 
     @Test
     void silentStreamFailsWhenACallToItsServerTimesOut() throws Exception {
-        serve(
-                exchange -> {
-                    if (exchange.getRequestURI().getPath().equals("/watch")) {
-                        exchange.sendResponseHeaders(200, 0);
-                        exchange.getResponseBody().flush();
-                    }
-                    awaitOver();
-                });
+        serve(exchange -> {
+            if (exchange.getRequestURI().getPath().equals("/watch")) {
+                exchange.sendResponseHeaders(200, 0);
+                exchange.getResponseBody().flush();
+            }
+            awaitOver();
+        });
         // Two addresses of one server, so that a slow first handshake changes nothing.
         var config = config(uri(), uri());
         var limit = Duration.ofSeconds(2);
@@ -389,12 +377,11 @@ class HttpTransportTest {
 
     @Test
     void closingAStreamEndsAWaitingRead() throws InterruptedException {
-        serve(
-                exchange -> {
-                    exchange.sendResponseHeaders(200, 0);
-                    exchange.getResponseBody().flush();
-                    awaitOver();
-                });
+        serve(exchange -> {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().flush();
+            awaitOver();
+        });
         try (var stream = transport.stream(ApiCall.get("/watch"))) {
             var closer = Thread.ofVirtual().start(stream::close);
 

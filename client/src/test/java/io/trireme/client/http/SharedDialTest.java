@@ -47,10 +47,9 @@ class SharedDialTest {
     @Test
     void waitingCallsFailUnsentWithTheFirstAndTheNextDialsAgain() throws Exception {
         var _ =
-                startWaiting(
-                        () -> {
-                            throw new ConnectException(slowCall());
-                        });
+                startWaiting(() -> {
+                    throw new ConnectException(slowCall());
+                });
         var second = startWaiting(() -> "second");
 
         respond();
@@ -72,10 +71,9 @@ class SharedDialTest {
     @Test
     void failureAfterConnectingIsNotShared() throws Exception {
         var _ =
-                startWaiting(
-                        () -> {
-                            throw new IOException(slowCall());
-                        });
+                startWaiting(() -> {
+                    throw new IOException(slowCall());
+                });
         var second = startWaiting(() -> "second");
 
         respond();

@@ -224,12 +224,11 @@ class InformerTest {
     @Test
     void threadThatMeetsAnErrorGoesOn() throws InterruptedException {
         var sound = new AtomicBoolean();
-        server.intercept(
-                _ -> {
-                    if (!sound.getAndSet(true)) {
-                        throw new LinkageError("on purpose");
-                    }
-                });
+        server.intercept(_ -> {
+            if (!sound.getAndSet(true)) {
+                throw new LinkageError("on purpose");
+            }
+        });
 
         assertEquals("1", value(startInformer(), "a"));
     }
@@ -298,11 +297,10 @@ class InformerTest {
         maps.update(map("a", "2"));
 
         await().atMost(Duration.ofMinutes(1))
-                .until(
-                        () -> {
-                            System.gc();
-                            return first.refersTo(null);
-                        });
+                .until(() -> {
+                    System.gc();
+                    return first.refersTo(null);
+                });
     }
 
     @Test

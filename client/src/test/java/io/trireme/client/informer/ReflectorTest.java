@@ -54,13 +54,12 @@ class ReflectorTest {
 
     /** Has something happen between the read of the full state and the watch that follows it. */
     private void beforeEachWatch(Runnable event) {
-        server.intercept(
-                call -> {
-                    String path = call.pathAndQuery();
-                    if (path.contains("watch=true") && !path.contains("sendInitialEvents=true")) {
-                        event.run();
-                    }
-                });
+        server.intercept(call -> {
+            String path = call.pathAndQuery();
+            if (path.contains("watch=true") && !path.contains("sendInitialEvents=true")) {
+                event.run();
+            }
+        });
     }
 
     private static GenericKubernetesResource map(String name, Object data) {
@@ -73,19 +72,17 @@ class ReflectorTest {
     /** A large list may take longer than the server remembers what happened meanwhile. */
     @Test
     void fullStateThatIsLostAgainAndAgainIsReadEverMoreSeldom() {
-        beforeEachWatch(
-                () -> {
-                    var _ = server.add(UNCHECKED, map("a" + server.revision(), Map.of()));
-                    server.compact();
-                });
+        beforeEachWatch(() -> {
+            var _ = server.add(UNCHECKED, map("a" + server.revision(), Map.of()));
+            server.compact();
+        });
         var reflector =
-                reflector(
-                        pause -> {
-                            pauses.add(pause);
-                            if (pauses.size() == 5) {
-                                throw new InterruptedException("enough");
-                            }
-                        });
+                reflector(pause -> {
+                    pauses.add(pause);
+                    if (pauses.size() == 5) {
+                        throw new InterruptedException("enough");
+                    }
+                });
 
         assertThrows(InterruptedException.class, reflector::run);
 
@@ -97,21 +94,19 @@ class ReflectorTest {
 
     @Test
     void reflectorsThatLostTheSameVersionListAgainAtDifferentTimes() {
-        beforeEachWatch(
-                () -> {
-                    var _ = server.add(UNCHECKED, map("a" + server.revision(), Map.of()));
-                    server.compact();
-                });
+        beforeEachWatch(() -> {
+            var _ = server.add(UNCHECKED, map("a" + server.revision(), Map.of()));
+            server.compact();
+        });
 
         assertFirstPausesSpreadOver(0, 800);
     }
 
     @Test
     void reflectorsThatLostTheirServerComeBackAtDifferentTimes() {
-        server.intercept(
-                _ -> {
-                    throw ApiUnreachableException.withoutEffect("it restarts", null);
-                });
+        server.intercept(_ -> {
+            throw ApiUnreachableException.withoutEffect("it restarts", null);
+        });
 
         assertFirstPausesSpreadOver(800, 1600);
     }
@@ -121,11 +116,10 @@ class ReflectorTest {
         var byTenth = new TreeMap<Long, Integer>();
         for (int i = 0; i < 100; i++) {
             var reflector =
-                    reflector(
-                            pause -> {
-                                byTenth.merge(pause.toMillis() / 100, 1, Integer::sum);
-                                throw new InterruptedException("enough");
-                            });
+                    reflector(pause -> {
+                        byTenth.merge(pause.toMillis() / 100, 1, Integer::sum);
+                        throw new InterruptedException("enough");
+                    });
             assertThrows(InterruptedException.class, reflector::run);
         }
 
@@ -139,22 +133,20 @@ class ReflectorTest {
     @Test
     void objectThatCannotBeReadIsTakenOnceItIsRepaired() throws InterruptedException {
         var reflector =
-                reflector(
-                        pause -> {
-                            pauses.add(pause);
-                            if (pauses.size() == 2) {
-                                throw new InterruptedException("still not read");
-                            }
-                            var _ = client.resource(UNCHECKED).update(map("a", Map.of("k", "3")));
-                        });
-        beforeEachWatch(
-                () -> {
-                    if (pauses.isEmpty()) {
-                        var _ = server.add(UNCHECKED, map("a", "three"));
-                    } else {
-                        reflector.close();
+                reflector(pause -> {
+                    pauses.add(pause);
+                    if (pauses.size() == 2) {
+                        throw new InterruptedException("still not read");
                     }
+                    var _ = client.resource(UNCHECKED).update(map("a", Map.of("k", "3")));
                 });
+        beforeEachWatch(() -> {
+            if (pauses.isEmpty()) {
+                var _ = server.add(UNCHECKED, map("a", "three"));
+            } else {
+                reflector.close();
+            }
+        });
 
         reflector.run();
 

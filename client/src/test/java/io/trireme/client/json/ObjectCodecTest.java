@@ -56,7 +56,8 @@ class ObjectCodecTest {
         String json =
                 """
                 {"apiVersion":"v1","kind":"Pod","metadata":{"name":"a","future":{"x":[1]}},\
-                "spec":{"containers":[{"name":"c","newField":true}]}}""";
+                "spec":{"containers":[{"name":"c","newField":true}]}}\
+                """;
 
         var pod = ObjectCodec.read(json.getBytes(UTF_8), Pod.class);
 
@@ -69,7 +70,8 @@ class ObjectCodecTest {
         String json =
                 """
                 {"apiVersion":"coordination.k8s.io/v1","kind":"Lease","metadata":{"name":"a"},\
-                "spec":{"renewTime":"2026-11-24T00:00:00.123456Z"}}""";
+                "spec":{"renewTime":"2026-11-24T00:00:00.123456Z"}}\
+                """;
         var lease = ObjectCodec.read(json.getBytes(UTF_8), Lease.class);
         assertEquals(json, new String(ObjectCodec.write(lease), UTF_8));
 
@@ -109,7 +111,8 @@ class ObjectCodecTest {
         String json =
                 """
                 {"kind":"PodList","metadata":{"resourceVersion":"7","continue":"t"},\
-                "items":[{"metadata":{"name":"a"}},{"metadata":{"name":"b"}}]}""";
+                "items":[{"metadata":{"name":"a"}},{"metadata":{"name":"b"}}]}\
+                """;
 
         var list = ListReader.read(json.getBytes(UTF_8), Pod.class);
 
@@ -134,7 +137,8 @@ class ObjectCodecTest {
                 """
                 {"type":"BOOKMARK","object":{"kind":"Pod","apiVersion":"v1","metadata":\
                 {"resourceVersion":"7","annotations":{"k8s.io/initial-events-end":"true"}},\
-                "spec":{"containers":null}}}"""
+                "spec":{"containers":null}}}\
+                """
                         .getBytes(UTF_8);
         var bookmark = WatchEventReader.read(line, Pod.class);
         assertEquals(WatchedEvent.Kind.BOOKMARK, bookmark.kind());
@@ -171,7 +175,8 @@ class ObjectCodecTest {
         String json =
                 """
                 {"kind":"Plot","apiVersion":"farm.test/v1","metadata":{"name":"a","managedFields":[{"manager":"m"}]},
-                "managedFields":["north"]}""";
+                "managedFields":["north"]}\
+                """;
 
         var plot = ObjectCodec.read(json.getBytes(UTF_8), GenericKubernetesResource.class);
 

@@ -146,11 +146,10 @@ class SharedPartsTest {
     void largePartIsSharedButDoesNotOutliveItsObjects() {
         WeakReference<String> image = shareTwoLargePods();
 
-        await().until(
-                        () -> {
-                            System.gc();
-                            return image.refersTo(null);
-                        });
+        await().until(() -> {
+            System.gc();
+            return image.refersTo(null);
+        });
     }
 
     private WeakReference<String> shareTwoLargePods() {

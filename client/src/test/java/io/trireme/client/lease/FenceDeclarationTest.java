@@ -24,7 +24,8 @@ final class FenceDeclarationTest {
             """
             {"metadata": {"annotations": {"other": "kept", "trireme.io/fence-renewal": "1500",
                "trireme.io/fence-seconds": "17", "trireme.io/fence-pods": "a,b", "trireme.io/fence-revoked": "c"}},
-             "spec": {"renewTime": "1970-01-01T00:00:01.500999Z"}}""";
+             "spec": {"renewTime": "1970-01-01T00:00:01.500999Z"}}\
+            """;
 
     private final Lease lease = ObjectCodec.read(STORED.getBytes(UTF_8), Lease.class);
 

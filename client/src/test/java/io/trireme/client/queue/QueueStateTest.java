@@ -236,11 +236,10 @@ class QueueStateTest {
                 }
                 default ->
                         queue.poll(now)
-                                .ifPresent(
-                                        taken -> {
-                                            assertTrue(working.add(taken), seed + ": two workers");
-                                            needsWork.put(taken, false);
-                                        });
+                                .ifPresent(taken -> {
+                                    assertTrue(working.add(taken), seed + ": two workers");
+                                    needsWork.put(taken, false);
+                                });
             }
         }
         for (int key : List.copyOf(working)) {

@@ -24,11 +24,10 @@ class WorkQueueTest {
     @Test
     void whoOnlyAwaitsAKeyLeavesItToATaker() throws InterruptedException, ExecutionException {
         var looker =
-                new FutureTask<>(
-                        () -> {
-                            queue.awaitKey();
-                            return true;
-                        });
+                new FutureTask<>(() -> {
+                    queue.awaitKey();
+                    return true;
+                });
         startWaiting(looker);
         var taker = new FutureTask<>(queue::take);
         startWaiting(taker);

@@ -74,11 +74,10 @@ public final class TokenSecretLoop {
         Informer<ServiceAccount> accounts = caches.serviceAccounts();
         secrets.addHandler(Handlers.each(secret -> queue.add(Key.of(secret))));
         accounts.addHandler(
-                Handlers.deleted(
-                        account ->
-                                secrets.listNamespace(account.getMetadata().getNamespace()).stream()
-                                        .filter(secret -> TokenSecrets.isOf(secret, account))
-                                        .forEach(secret -> queue.add(Key.of(secret)))));
+                Handlers.deleted(account ->
+                        secrets.listNamespace(account.getMetadata().getNamespace()).stream()
+                                .filter(secret -> TokenSecrets.isOf(secret, account))
+                                .forEach(secret -> queue.add(Key.of(secret)))));
         return QueueLoop.of(
                 NAME,
                 workers,
@@ -149,10 +148,8 @@ public final class TokenSecretLoop {
         }
         Optional<ServiceAccount> account =
                 accounts.find(accountKey)
-                        .filter(
-                                one ->
-                                        key.uid().isEmpty()
-                                                || key.uid().equals(one.getMetadata().getUid()))
+                        .filter(one ->
+                                key.uid().isEmpty() || key.uid().equals(one.getMetadata().getUid()))
                         .filter(one -> TokenSecrets.isReferenced(key.secret().name(), one));
         if (account.isPresent()) {
             ServiceAccount _ =

@@ -123,11 +123,10 @@ public final class AdmissionPolicyStatusLoop {
         var checking = status.putObject("typeChecking");
         if (!warnings.isEmpty()) {
             var list = checking.putArray("expressionWarnings");
-            warnings.forEach(
-                    warning ->
-                            list.addObject()
-                                    .put("fieldRef", warning.fieldRef())
-                                    .put("warning", warning.warning()));
+            warnings.forEach(warning ->
+                    list.addObject()
+                            .put("fieldRef", warning.fieldRef())
+                            .put("warning", warning.warning()));
         }
         return applied;
     }

@@ -85,18 +85,16 @@ final class TypeCheckPlan {
             SortedMap<GroupVersionKind, Schema> schemas,
             Optional<Schema> params) {
         var checkers = new TreeMap<GroupVersionKind, PolicyExpressions>(ORDER);
-        schemas.forEach(
-                (kind, schema) -> {
-                    var expressions = PolicyExpressions.typed(schema, params);
-                    for (var variable : Fields.objects(policy, "spec", "variables")) {
-                        // What is wrong with it has been refused, or is warned of where it is used.
-                        Optional<String> _ =
-                                expressions.declare(
-                                        Fields.text(variable, "name"),
-                                        Fields.text(variable, "expression"));
-                    }
-                    checkers.put(kind, expressions);
-                });
+        schemas.forEach((kind, schema) -> {
+            var expressions = PolicyExpressions.typed(schema, params);
+            for (var variable : Fields.objects(policy, "spec", "variables")) {
+                // What is wrong with it has been refused, or is warned of where it is used.
+                Optional<String> _ =
+                        expressions.declare(
+                                Fields.text(variable, "name"), Fields.text(variable, "expression"));
+            }
+            checkers.put(kind, expressions);
+        });
         List<Warning> warnings = new ArrayList<>();
         List<ObjectNode> validations = Fields.objects(policy, "spec", "validations");
         for (int i = 0; i < validations.size(); i++) {
@@ -114,19 +112,17 @@ final class TypeCheckPlan {
     private static String warning(
             Map<GroupVersionKind, PolicyExpressions> checkers, String expression) {
         List<String> paragraphs = new ArrayList<>();
-        checkers.forEach(
-                (kind, expressions) ->
-                        expressions
-                                .typeProblem(expression)
-                                .ifPresent(
-                                        problem ->
-                                                paragraphs.add(
-                                                        "%s/%s, Kind=%s: %s\n"
-                                                                .formatted(
-                                                                        kind.group(),
-                                                                        kind.version(),
-                                                                        kind.kind(),
-                                                                        problem))));
+        checkers.forEach((kind, expressions) ->
+                expressions
+                        .typeProblem(expression)
+                        .ifPresent(problem ->
+                                paragraphs.add(
+                                        "%s/%s, Kind=%s: %s\n"
+                                                .formatted(
+                                                        kind.group(),
+                                                        kind.version(),
+                                                        kind.kind(),
+                                                        problem))));
         return String.join("\n", paragraphs);
     }
 

@@ -257,19 +257,17 @@ public final class AttachDetachLoop {
 
     private void reportAttachError(AttachmentState state, String volume) {
         state.findAttachError()
-                .ifPresent(
-                        error ->
-                                state.pods()
-                                        .forEach(
-                                                pod ->
-                                                        term.events()
-                                                                .warning(
-                                                                        pod,
-                                                                        "FailedAttachVolume",
-                                                                        "AttachVolume.Attach failed for volume \""
-                                                                                + volume
-                                                                                + "\" : "
-                                                                                + error)));
+                .ifPresent(error ->
+                        state.pods()
+                                .forEach(pod ->
+                                        term.events()
+                                                .warning(
+                                                        pod,
+                                                        "FailedAttachVolume",
+                                                        "AttachVolume.Attach failed for volume \""
+                                                                + volume
+                                                                + "\" : "
+                                                                + error)));
     }
 
     /** Pods of other namespaces are not named. */
@@ -287,10 +285,8 @@ public final class AttachDetachLoop {
                             .filter(other -> other.attachment().isPresent())
                             .flatMap(other -> other.pods().stream())
                             .map(ObjectKey::of)
-                            .filter(
-                                    user ->
-                                            user.namespace()
-                                                    .equals(pod.getMetadata().getNamespace()))
+                            .filter(user ->
+                                    user.namespace().equals(pod.getMetadata().getNamespace()))
                             .map(ObjectKey::name)
                             .toList();
             String problem =

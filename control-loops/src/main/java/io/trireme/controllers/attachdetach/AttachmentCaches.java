@@ -80,18 +80,15 @@ record AttachmentCaches(
         Consumer<Pod> byPod =
                 pod ->
                         PodClaims.of(pod)
-                                .forEach(
-                                        key ->
-                                                claims.find(key)
-                                                        .map(VolumeStates::volumeOf)
-                                                        .ifPresent(byVolumeName));
+                                .forEach(key ->
+                                        claims.find(key)
+                                                .map(VolumeStates::volumeOf)
+                                                .ifPresent(byVolumeName));
         Consumer<Node> byListing =
                 node ->
                         AttachmentState.attachedTo(node)
-                                .forEach(
-                                        listed ->
-                                                CsiVolumeId.parse(listed.getName())
-                                                        .ifPresent(changed));
+                                .forEach(listed ->
+                                        CsiVolumeId.parse(listed.getName()).ifPresent(changed));
         Consumer<Node> byNode =
                 node -> {
                     byListing.accept(node);
@@ -104,17 +101,11 @@ record AttachmentCaches(
         attachments.addHandler(
                 Handlers.each(attachment -> findSource(attachment).ifPresent(byVolumeName)));
         drivers.addHandler(
-                Handlers.each(
-                        driver ->
-                                volumes.list().stream()
-                                        .flatMap(volume -> findId(volume).stream())
-                                        .filter(
-                                                id ->
-                                                        id.driver()
-                                                                .equals(
-                                                                        driver.getMetadata()
-                                                                                .getName()))
-                                        .forEach(changed)));
+                Handlers.each(driver ->
+                        volumes.list().stream()
+                                .flatMap(volume -> findId(volume).stream())
+                                .filter(id -> id.driver().equals(driver.getMetadata().getName()))
+                                .forEach(changed)));
         nodes.addHandler(
                 Handlers.of(
                         byNode,
@@ -153,15 +144,13 @@ record AttachmentCaches(
                     .forEach(one -> names.add(one.getSpec().getNodeName()));
         }
         return names.stream()
-                .map(
-                        name ->
-                                new AttachmentState(
-                                        id,
-                                        name,
-                                        nodes.find(ObjectKey.clusterScoped(name)),
-                                        users.getOrDefault(name, List.of()),
-                                        attachments.find(
-                                                ObjectKey.clusterScoped(id.attachmentName(name)))))
+                .map(name ->
+                        new AttachmentState(
+                                id,
+                                name,
+                                nodes.find(ObjectKey.clusterScoped(name)),
+                                users.getOrDefault(name, List.of()),
+                                attachments.find(ObjectKey.clusterScoped(id.attachmentName(name)))))
                 .toList();
     }
 
@@ -176,9 +165,8 @@ record AttachmentCaches(
         return VolumeStates.claimOf(volume)
                 .flatMap(reference -> claims.find(VolumeStates.key(reference)))
                 .filter(claim -> VolumeStates.isFor(volume, claim))
-                .filter(
-                        claim ->
-                                VolumeStates.volumeOf(claim).equals(volume.getMetadata().getName()))
+                .filter(claim ->
+                        VolumeStates.volumeOf(claim).equals(volume.getMetadata().getName()))
                 .map(claim -> pods.byIndex(ClusterCaches.CLAIM, ObjectKey.of(claim).toString()))
                 .orElse(List.of())
                 .stream()

@@ -80,10 +80,9 @@ record AttachmentState(
 
     boolean isNodeReady() {
         return node.map(Node::getStatus).map(NodeStatus::getConditions).orElse(List.of()).stream()
-                .anyMatch(
-                        condition ->
-                                "Ready".equals(condition.getType())
-                                        && "True".equals(condition.getStatus()));
+                .anyMatch(condition ->
+                        "Ready".equals(condition.getType())
+                                && "True".equals(condition.getStatus()));
     }
 
     boolean isOutOfService() {
@@ -107,11 +106,10 @@ record AttachmentState(
     /** Whether a pod that the fence's proof does not cover may mount the volume. */
     boolean isReleaseOutdated() {
         return findRelease()
-                .filter(
-                        revoked ->
-                                !pods.stream()
-                                        .map(pod -> pod.getMetadata().getUid())
-                                        .allMatch(revoked::contains))
+                .filter(revoked ->
+                        !pods.stream()
+                                .map(pod -> pod.getMetadata().getUid())
+                                .allMatch(revoked::contains))
                 .isPresent();
     }
 

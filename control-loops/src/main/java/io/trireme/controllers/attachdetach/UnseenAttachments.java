@@ -59,9 +59,8 @@ final class UnseenAttachments {
 
     private boolean isUnseen(VolumeAttachment stored) {
         return cache.find(ObjectKey.of(stored))
-                .filter(
-                        cached ->
-                                cached.getMetadata().getUid().equals(stored.getMetadata().getUid()))
+                .filter(cached ->
+                        cached.getMetadata().getUid().equals(stored.getMetadata().getUid()))
                 .isEmpty();
     }
 

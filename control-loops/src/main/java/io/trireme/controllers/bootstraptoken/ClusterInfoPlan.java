@@ -42,14 +42,13 @@ final class ClusterInfoPlan {
         data.keySet().removeIf(key -> key.startsWith(SIGNATURE));
         for (Secret token : tokens) {
             idOf(token, now)
-                    .ifPresent(
-                            id ->
-                                    data.put(
-                                            SIGNATURE + id,
-                                            signature(
-                                                    content,
-                                                    id,
-                                                    BootstrapTokens.field(token, "token-secret"))));
+                    .ifPresent(id ->
+                            data.put(
+                                    SIGNATURE + id,
+                                    signature(
+                                            content,
+                                            id,
+                                            BootstrapTokens.field(token, "token-secret"))));
         }
         return data.equals(before) ? Optional.empty() : Optional.of(data);
     }

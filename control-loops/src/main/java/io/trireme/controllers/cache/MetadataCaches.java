@@ -134,10 +134,8 @@ public final class MetadataCaches implements AutoCloseable {
      */
     public boolean usable() {
         long now = nanoTime.getAsLong();
-        return all(
-                cache ->
-                        cache.informer().hasSynced()
-                                || now - cache.openedAt() >= SYNC_LIMIT.toNanos());
+        return all(cache ->
+                cache.informer().hasSynced() || now - cache.openedAt() >= SYNC_LIMIT.toNanos());
     }
 
     private boolean all(Predicate<Cache> condition) {
@@ -194,11 +192,10 @@ public final class MetadataCaches implements AutoCloseable {
     public List<Cached> dependents(String uid) {
         List<Cached> found = new ArrayList<>();
         view.caches()
-                .forEach(
-                        (resource, cache) ->
-                                cache.informer()
-                                        .byIndex(OWNER, uid)
-                                        .forEach(one -> found.add(new Cached(resource, one))));
+                .forEach((resource, cache) ->
+                        cache.informer()
+                                .byIndex(OWNER, uid)
+                                .forEach(one -> found.add(new Cached(resource, one))));
         return found;
     }
 
@@ -247,9 +244,8 @@ public final class MetadataCaches implements AutoCloseable {
         }
         view = new View(Optional.of(catalog), after);
         // Told only now, so that whoever hears of an object finds it here.
-        opened.forEach(
-                (resource, cache) ->
-                        handlers.forEach(one -> cache.informer().addHandler(one.of(resource))));
+        opened.forEach((resource, cache) ->
+                handlers.forEach(one -> cache.informer().addHandler(one.of(resource))));
         opened.values().forEach(cache -> cache.own().ifPresent(SharedInformers::start));
         gone.forEach(cache -> cache.own().ifPresent(SharedInformers::close));
     }
@@ -263,11 +259,9 @@ public final class MetadataCaches implements AutoCloseable {
                         ? Optional.empty()
                         : Optional.of(new SharedInformers(client, random, metrics, firstReads));
         // No reader of these caches uses annotations, which may take 256 KiB of each object.
-        own.ifPresent(
-                informers ->
-                        informers.drop(
-                                resource.type(),
-                                object -> object.getMetadata().setAnnotations(Map.of())));
+        own.ifPresent(informers ->
+                informers.drop(
+                        resource.type(), object -> object.getMetadata().setAnnotations(Map.of())));
         Informer<PartialObjectMetadata> informer =
                 seen.orElseGet(
                         () -> own.orElseThrow().informer(resource.type(), InformerOptions.ALL));

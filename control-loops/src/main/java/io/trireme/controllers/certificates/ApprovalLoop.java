@@ -103,10 +103,9 @@ public final class ApprovalLoop {
                                 .plan()
                                 .findObjection(asked.get());
         return objection
-                .map(
-                        why ->
-                                RequestStates.with(
-                                        request, RequestStates.DENIED, NodeClaim.NAME_IN_USE, why))
+                .map(why ->
+                        RequestStates.with(
+                                request, RequestStates.DENIED, NodeClaim.NAME_IN_USE, why))
                 .orElseGet(() -> plan.approve(request));
     }
 }

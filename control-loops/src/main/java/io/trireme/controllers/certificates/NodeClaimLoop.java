@@ -54,11 +54,10 @@ public final class NodeClaimLoop {
                         ConfigMap.class,
                         new InformerOptions(NodeClaim.NAMESPACE, NodeClaim.LABEL + "=true", ""));
         claims.addHandler(
-                Handlers.each(
-                        claim ->
-                                Optional.ofNullable(claim.getData().get(NodeClaim.NODE_KEY))
-                                        .map(ObjectKey::clusterScoped)
-                                        .ifPresent(queue::add)));
+                Handlers.each(claim ->
+                        Optional.ofNullable(claim.getData().get(NodeClaim.NODE_KEY))
+                                .map(ObjectKey::clusterScoped)
+                                .ifPresent(queue::add)));
         nodes.addHandler(Handlers.each(node -> queue.add(ObjectKey.of(node))));
         return QueueLoop.of(
                 NAME,

@@ -48,9 +48,8 @@ record NodeClientRequest(
                 renewal
                         ? findSenderTime(request)
                         : KeyProof.verify(spec.getRequest(), metadata.getAnnotations(), casPem)
-                                .filter(
-                                        previous ->
-                                                previous.getSubjectX500Principal().equals(subject))
+                                .filter(previous ->
+                                        previous.getSubjectX500Principal().equals(subject))
                                 .map(previous -> previous.getNotBefore().toInstant());
         return Optional.of(
                 new NodeClientRequest(

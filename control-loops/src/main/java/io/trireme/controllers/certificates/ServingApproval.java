@@ -94,10 +94,8 @@ final class ServingApproval {
     private Set<String> serviceNames() {
         return services.list().stream()
                 .map(Service::getMetadata)
-                .flatMap(
-                        meta ->
-                                Stream.of(
-                                        meta.getName(), meta.getName() + "." + meta.getNamespace()))
+                .flatMap(meta ->
+                        Stream.of(meta.getName(), meta.getName() + "." + meta.getNamespace()))
                 .collect(Collectors.toSet());
     }
 }

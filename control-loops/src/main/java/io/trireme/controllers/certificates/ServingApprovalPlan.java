@@ -67,10 +67,8 @@ record ServingApprovalPlan(
         }
         String kubeletName = NodeAgentNames.kubeletName(nodeName(request));
         return hosts.get().stream()
-                .filter(
-                        host ->
-                                !host.equalsIgnoreCase(kubeletName)
-                                        || contains(apiServerHosts, host))
+                .filter(host ->
+                        !host.equalsIgnoreCase(kubeletName) || contains(apiServerHosts, host))
                 .flatMap(host -> findObjection(host).stream())
                 .findFirst();
     }

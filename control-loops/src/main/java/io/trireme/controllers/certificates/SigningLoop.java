@@ -81,13 +81,9 @@ public final class SigningLoop {
         Optional<CertificateSigningRequest> cached = cache.find(key);
         Instant now = term.clock().instant();
         Optional<SigningObstacle> obstacle =
-                cached.flatMap(
-                        request ->
-                                SigningObstacle.find(
-                                        request,
-                                        server,
-                                        signer.map(CertificateSigner::validUntil),
-                                        now));
+                cached.flatMap(request ->
+                        SigningObstacle.find(
+                                request, server, signer.map(CertificateSigner::validUntil), now));
         if (obstacle.isPresent()) {
             return Optional.of(report(key, cached.get(), obstacle.get()));
         }

@@ -54,12 +54,11 @@ record SigningObstacle(String reason, String message, Duration patience) {
                             Duration.ZERO));
         }
         return caExpiry.filter(expiry -> !now.isBefore(expiry))
-                .map(
-                        expiry ->
-                                new SigningObstacle(
-                                        "CAExpired",
-                                        "the request is approved, but the cluster's CA expired at "
-                                                + expiry,
-                                        Duration.ZERO));
+                .map(expiry ->
+                        new SigningObstacle(
+                                "CAExpired",
+                                "the request is approved, but the cluster's CA expired at "
+                                        + expiry,
+                                Duration.ZERO));
     }
 }

@@ -28,11 +28,8 @@ final class AggregationPlan {
             LabelMatcher matcher = LabelMatcher.of(selector);
             all.stream()
                     .filter(part -> matcher.matches(part.getMetadata().getLabels()))
-                    .filter(
-                            part ->
-                                    !part.getMetadata()
-                                            .getName()
-                                            .equals(role.getMetadata().getName()))
+                    .filter(part ->
+                            !part.getMetadata().getName().equals(role.getMetadata().getName()))
                     .sorted(BY_NAME)
                     .forEach(part -> rules.addAll(rules(part)));
         }

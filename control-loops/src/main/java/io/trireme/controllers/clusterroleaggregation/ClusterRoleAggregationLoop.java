@@ -39,11 +39,10 @@ public final class ClusterRoleAggregationLoop {
         Informer<ClusterRole> cache = informers.informer(ClusterRole.class);
         // A change of any role, its labels too, may concern every aggregated one; those are few.
         cache.addHandler(
-                Handlers.each(
-                        _ ->
-                                cache.list().stream()
-                                        .filter(AggregationPlan::isAggregated)
-                                        .forEach(role -> queue.add(ObjectKey.of(role)))));
+                Handlers.each(_ ->
+                        cache.list().stream()
+                                .filter(AggregationPlan::isAggregated)
+                                .forEach(role -> queue.add(ObjectKey.of(role)))));
         return QueueLoop.of(
                 NAME,
                 workers,

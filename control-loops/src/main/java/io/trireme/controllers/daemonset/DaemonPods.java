@@ -145,19 +145,15 @@ final class DaemonPods {
         return Optional.ofNullable(spec.getAffinity())
                 .map(Affinity::getNodeAffinity)
                 .map(one -> one.getRequiredDuringSchedulingIgnoredDuringExecution())
-                .flatMap(
-                        required ->
-                                required.getNodeSelectorTerms().stream()
-                                        .map(NodeSelectorTerm::getMatchFields)
-                                        .flatMap(List::stream)
-                                        .filter(
-                                                one ->
-                                                        NodeSelectors.NAME_FIELD.equals(
-                                                                one.getKey()))
-                                        .map(NodeSelectorRequirement::getValues)
-                                        .filter(values -> values.size() == 1)
-                                        .map(List::getFirst)
-                                        .findFirst());
+                .flatMap(required ->
+                        required.getNodeSelectorTerms().stream()
+                                .map(NodeSelectorTerm::getMatchFields)
+                                .flatMap(List::stream)
+                                .filter(one -> NodeSelectors.NAME_FIELD.equals(one.getKey()))
+                                .map(NodeSelectorRequirement::getValues)
+                                .filter(values -> values.size() == 1)
+                                .map(List::getFirst)
+                                .findFirst());
     }
 
     /** The set that controls a pod. */

@@ -95,16 +95,12 @@ public final class DeploymentLoop {
     private static void wakeRecreate(ClusterCaches caches, WorkQueue<ObjectKey> queue, Pod pod) {
         Owners.controllerOf(pod)
                 .filter(reference -> reference.getKind().equals("ReplicaSet"))
-                .map(
-                        reference ->
-                                new ObjectKey(
-                                        pod.getMetadata().getNamespace(), reference.getName()))
+                .map(reference ->
+                        new ObjectKey(pod.getMetadata().getNamespace(), reference.getName()))
                 .flatMap(caches.replicaSets()::find)
                 .flatMap(Owners::controllerOf)
-                .map(
-                        reference ->
-                                new ObjectKey(
-                                        pod.getMetadata().getNamespace(), reference.getName()))
+                .map(reference ->
+                        new ObjectKey(pod.getMetadata().getNamespace(), reference.getName()))
                 .flatMap(caches.deployments()::find)
                 .filter(DeploymentState::recreates)
                 .ifPresent(deployment -> queue.add(ObjectKey.of(deployment)));
@@ -191,14 +187,13 @@ public final class DeploymentLoop {
         return DeploymentState.recreates(deployment)
                 && new DeploymentState(deployment, owned)
                         .old().stream()
-                                .flatMap(
-                                        set ->
-                                                caches
-                                                        .pods()
-                                                        .byIndex(
-                                                                ClusterCaches.CONTROLLER,
-                                                                set.getMetadata().getUid())
-                                                        .stream())
+                                .flatMap(set ->
+                                        caches
+                                                .pods()
+                                                .byIndex(
+                                                        ClusterCaches.CONTROLLER,
+                                                        set.getMetadata().getUid())
+                                                .stream())
                                 .anyMatch(pod -> !PodStates.finished(pod));
     }
 }

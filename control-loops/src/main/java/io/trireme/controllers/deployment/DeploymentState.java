@@ -32,11 +32,10 @@ final class DeploymentState {
         sets.sort(ReplicaSets.OLDEST_FIRST);
         this.newSetUid =
                 sets.stream()
-                        .filter(
-                                set ->
-                                        PodTemplateHash.sameTemplate(
-                                                set.getSpec().getTemplate(),
-                                                deployment.getSpec().getTemplate()))
+                        .filter(set ->
+                                PodTemplateHash.sameTemplate(
+                                        set.getSpec().getTemplate(),
+                                        deployment.getSpec().getTemplate()))
                         .map(set -> set.getMetadata().getUid())
                         .findFirst();
     }
@@ -123,12 +122,11 @@ final class DeploymentState {
         }
         Optional<Scaling> first = ((UpdateReplicaSet) actions.get(earlier)).scaling();
         Optional<Scaling> joined =
-                scaling.map(
-                        last ->
-                                new Scaling(
-                                        last.replicaSet(),
-                                        first.map(Scaling::from).orElse(last.from()),
-                                        last.to()));
+                scaling.map(last ->
+                        new Scaling(
+                                last.replicaSet(),
+                                first.map(Scaling::from).orElse(last.from()),
+                                last.to()));
         actions.set(earlier, new UpdateReplicaSet(changed, joined.or(() -> first)));
     }
 

@@ -72,12 +72,11 @@ final class Revisions {
             Map<String, String> before, Deployment deployment, long revision) {
         var after = new TreeMap<>(before);
         annotations(deployment)
-                .forEach(
-                        (key, value) -> {
-                            if (!OWN.contains(key)) {
-                                after.put(key, value);
-                            }
-                        });
+                .forEach((key, value) -> {
+                    if (!OWN.contains(key)) {
+                        after.put(key, value);
+                    }
+                });
         long old = number(before.get(REVISION));
         if (old < revision) {
             after.put(REVISION, Long.toString(revision));

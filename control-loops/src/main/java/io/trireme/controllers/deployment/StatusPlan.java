@@ -144,10 +144,8 @@ final class StatusPlan {
                     progress("True", Conditions.SET_UPDATED, subject + " is progressing.", now);
             Conditions.find(current(deployment), Conditions.PROGRESSING)
                     .filter(before -> before.getStatus().equals("True"))
-                    .ifPresent(
-                            before ->
-                                    condition.setLastTransitionTime(
-                                            before.getLastTransitionTime()));
+                    .ifPresent(before ->
+                            condition.setLastTransitionTime(before.getLastTransitionTime()));
             // Replaced even when reason and status are the same: its update time is what the
             // deadline counts from.
             Conditions.replace(status, condition);
@@ -220,11 +218,9 @@ final class StatusPlan {
     private static Integer terminating(List<ReplicaSet> sets) {
         boolean counted =
                 sets.stream()
-                        .allMatch(
-                                set ->
-                                        set.getStatus() != null
-                                                && set.getStatus().getTerminatingReplicas()
-                                                        != null);
+                        .allMatch(set ->
+                                set.getStatus() != null
+                                        && set.getStatus().getTerminatingReplicas() != null);
         return counted
                 ? ReplicaSets.sum(
                         sets, set -> Counts.orZero(set.getStatus().getTerminatingReplicas()))

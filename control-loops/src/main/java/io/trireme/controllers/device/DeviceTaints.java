@@ -19,10 +19,9 @@ public final class DeviceTaints {
     public static List<Taint> of(JsonNode device) {
         return device.path("taints")
                 .valueStream()
-                .filter(
-                        taint ->
-                                List.of(Tolerations.NO_SCHEDULE, Tolerations.NO_EXECUTE)
-                                        .contains(text(taint, "effect")))
+                .filter(taint ->
+                        List.of(Tolerations.NO_SCHEDULE, Tolerations.NO_EXECUTE)
+                                .contains(text(taint, "effect")))
                 .map(taint -> ObjectCodec.fromTree(taint, Taint.class))
                 .toList();
     }

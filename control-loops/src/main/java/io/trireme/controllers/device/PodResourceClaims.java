@@ -44,11 +44,9 @@ public final class PodResourceClaims {
     public static Optional<ObjectKey> findExtended(Pod pod) {
         return Optional.ofNullable(pod.getStatus())
                 .map(PodStatus::getExtendedResourceClaimStatus)
-                .map(
-                        status ->
-                                new ObjectKey(
-                                        pod.getMetadata().getNamespace(),
-                                        status.getResourceClaimName()));
+                .map(status ->
+                        new ObjectKey(
+                                pod.getMetadata().getNamespace(), status.getResourceClaimName()));
     }
 
     public static List<PodResourceClaim> entries(Pod pod) {
@@ -73,10 +71,9 @@ public final class PodResourceClaims {
                         .map(PodResourceClaimStatus::getName)
                         .collect(Collectors.toSet());
         return entries(pod).stream()
-                .filter(
-                        entry ->
-                                entry.getResourceClaimTemplateName() != null
-                                        && !recorded.contains(entry.getName()))
+                .filter(entry ->
+                        entry.getResourceClaimTemplateName() != null
+                                && !recorded.contains(entry.getName()))
                 .toList();
     }
 

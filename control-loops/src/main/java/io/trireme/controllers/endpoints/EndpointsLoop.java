@@ -73,13 +73,12 @@ public final class EndpointsLoop {
         var suspected = SuspectedPods.watch(caches, key -> queue.addAfter(key, batch(caches, key)));
         caches.endpoints()
                 .addHandler(
-                        Handlers.bothStates(
-                                one -> {
-                                    // Those of others may be there before their Service.
-                                    if (EndpointsPlan.managed(one)) {
-                                        queue.add(ObjectKey.of(one));
-                                    }
-                                }));
+                        Handlers.bothStates(one -> {
+                            // Those of others may be there before their Service.
+                            if (EndpointsPlan.managed(one)) {
+                                queue.add(ObjectKey.of(one));
+                            }
+                        }));
         return new QueueLoop<>(
                 NAME,
                 COMPONENT,

@@ -52,20 +52,17 @@ final class Subsets {
             for (Backend backend : backends) {
                 ServicePods.targetPort(port, backend.pod())
                         .map(number -> port(port, number))
-                        .ifPresent(
-                                one ->
-                                        byPort.computeIfAbsent(one, _ -> new ArrayList<>())
-                                                .add(backend));
+                        .ifPresent(one ->
+                                byPort.computeIfAbsent(one, _ -> new ArrayList<>()).add(backend));
             }
         }
         Map<List<String>, Offer> offers = new LinkedHashMap<>();
-        byPort.forEach(
-                (port, offering) ->
-                        offers.computeIfAbsent(
-                                        offering.stream().map(Backend::uid).toList(),
-                                        _ -> new Offer(offering, new ArrayList<>()))
-                                .ports()
-                                .add(port));
+        byPort.forEach((port, offering) ->
+                offers.computeIfAbsent(
+                                offering.stream().map(Backend::uid).toList(),
+                                _ -> new Offer(offering, new ArrayList<>()))
+                        .ports()
+                        .add(port));
         return offers.values().stream()
                 .map(offer -> subset(service, offer.backends(), offer.ports()))
                 .toList();
@@ -74,12 +71,11 @@ final class Subsets {
     /** Equal for subsets that say the same, however their absent values are written. */
     static List<Object> facts(List<EndpointSubset> subsets) {
         return orEmpty(subsets).stream()
-                .<Object>map(
-                        subset ->
-                                List.of(
-                                        addresses(subset.getAddresses()),
-                                        addresses(subset.getNotReadyAddresses()),
-                                        ports(subset.getPorts())))
+                .<Object>map(subset ->
+                        List.of(
+                                addresses(subset.getAddresses()),
+                                addresses(subset.getNotReadyAddresses()),
+                                ports(subset.getPorts())))
                 .toList();
     }
 
@@ -93,11 +89,10 @@ final class Subsets {
         return pods.stream()
                 .filter(pod -> !PodStates.finished(pod))
                 .filter(pod -> withTerminating || !PodStates.terminating(pod))
-                .flatMap(
-                        pod ->
-                                ServicePods.address(pod, family)
-                                        .map(address -> new Backend(pod, address))
-                                        .stream())
+                .flatMap(pod ->
+                        ServicePods.address(pod, family)
+                                .map(address -> new Backend(pod, address))
+                                .stream())
                 .sorted(Comparator.comparing(Backend::address).thenComparing(Backend::uid))
                 .toList();
     }
@@ -140,27 +135,23 @@ final class Subsets {
 
     private static List<Object> addresses(List<EndpointAddress> addresses) {
         return orEmpty(addresses).stream()
-                .<Object>map(
-                        one ->
-                                Arrays.asList(
-                                        one.getIp(),
-                                        one.getHostname(),
-                                        one.getNodeName(),
-                                        one.getTargetRef() == null
-                                                ? null
-                                                : one.getTargetRef().getUid()))
+                .<Object>map(one ->
+                        Arrays.asList(
+                                one.getIp(),
+                                one.getHostname(),
+                                one.getNodeName(),
+                                one.getTargetRef() == null ? null : one.getTargetRef().getUid()))
                 .toList();
     }
 
     private static List<Object> ports(List<EndpointPort> ports) {
         return orEmpty(ports).stream()
-                .<Object>map(
-                        one ->
-                                Arrays.asList(
-                                        one.getName(),
-                                        one.getPort(),
-                                        one.getProtocol(),
-                                        one.getAppProtocol()))
+                .<Object>map(one ->
+                        Arrays.asList(
+                                one.getName(),
+                                one.getPort(),
+                                one.getProtocol(),
+                                one.getAppProtocol()))
                 .toList();
     }
 }

@@ -44,10 +44,9 @@ record EndpointSlicePlan(SliceChanges changes, List<Notice> notices, Optional<No
         Map<Boolean, List<Pod>> byPlace =
                 running.stream()
                         .collect(
-                                partitioningBy(
-                                        pod ->
-                                                Services.publishesNotReady(service)
-                                                        || ServiceEndpoints.isPlaced(pod, nodes)));
+                                partitioningBy(pod ->
+                                        Services.publishesNotReady(service)
+                                                || ServiceEndpoints.isPlaced(pod, nodes)));
         List<Pod> placed = byPlace.get(true);
         var planning = new Planning(service, nodes, existing);
         Services.families(service).forEach(family -> planning.plan(family, placed));
@@ -64,13 +63,12 @@ record EndpointSlicePlan(SliceChanges changes, List<Notice> notices, Optional<No
         ObjectKey key = ObjectKey.of(service);
         List<String> reasons =
                 pods.stream()
-                        .map(
-                                pod ->
-                                        "skipping Pod %s for Service %s: Node %s Not Found"
-                                                .formatted(
-                                                        pod.getMetadata().getName(),
-                                                        key,
-                                                        PodStates.node(pod)))
+                        .map(pod ->
+                                "skipping Pod %s for Service %s: Node %s Not Found"
+                                        .formatted(
+                                                pod.getMetadata().getName(),
+                                                key,
+                                                PodStates.node(pod)))
                         .toList();
         return Optional.of(
                 Notice.warning(
@@ -120,18 +118,17 @@ record EndpointSlicePlan(SliceChanges changes, List<Notice> notices, Optional<No
             boolean hadHints = stored.values().stream().flatMap(List::stream).anyMatch(this::hints);
             List<SliceContent> slices = new ArrayList<>();
             ServiceEndpoints.of(service, family, pods, nodes)
-                    .forEach(
-                            (ports, endpoints) -> {
-                                var before = stored.remove(SliceContent.portsKey(ports));
-                                var packing =
-                                        SlicePacking.of(
-                                                family,
-                                                ports,
-                                                endpoints,
-                                                before == null ? List.of() : before);
-                                slices.addAll(packing.slices());
-                                unused.addAll(packing.unused());
-                            });
+                    .forEach((ports, endpoints) -> {
+                        var before = stored.remove(SliceContent.portsKey(ports));
+                        var packing =
+                                SlicePacking.of(
+                                        family,
+                                        ports,
+                                        endpoints,
+                                        before == null ? List.of() : before);
+                        slices.addAll(packing.slices());
+                        unused.addAll(packing.unused());
+                    });
             stored.values().forEach(unused::addAll);
             if (slices.isEmpty()) {
                 // Shows that the Service has no endpoints, which is not the same as no answer yet.
@@ -142,19 +139,18 @@ record EndpointSlicePlan(SliceChanges changes, List<Notice> notices, Optional<No
 
         private Map<List<String>, List<EndpointSlice>> takeStored(String family) {
             Map<List<String>, List<EndpointSlice>> byPorts = new LinkedHashMap<>();
-            unused.removeIf(
-                    slice -> {
-                        boolean ours =
-                                family.equals(slice.getAddressType())
-                                        && Owners.isControlledBy(slice, service);
-                        if (ours) {
-                            byPorts.computeIfAbsent(
-                                            SliceContent.portsKey(SliceContent.ports(slice)),
-                                            _ -> new ArrayList<>())
-                                    .add(slice);
-                        }
-                        return ours;
-                    });
+            unused.removeIf(slice -> {
+                boolean ours =
+                        family.equals(slice.getAddressType())
+                                && Owners.isControlledBy(slice, service);
+                if (ours) {
+                    byPorts.computeIfAbsent(
+                                    SliceContent.portsKey(SliceContent.ports(slice)),
+                                    _ -> new ArrayList<>())
+                            .add(slice);
+                }
+                return ours;
+            });
             return byPorts;
         }
 
@@ -168,12 +164,9 @@ record EndpointSlicePlan(SliceChanges changes, List<Notice> notices, Optional<No
             if (!ZoneHints.wanted(service)) {
                 TrafficHints hints = TrafficHints.of(service);
                 return slices.stream()
-                        .map(
-                                slice ->
-                                        slice.withEndpoints(
-                                                slice.endpoints().stream()
-                                                        .map(hints::apply)
-                                                        .toList()))
+                        .map(slice ->
+                                slice.withEndpoints(
+                                        slice.endpoints().stream().map(hints::apply).toList()))
                         .toList();
             }
             ZoneHints hints = ZoneHints.of(ZoneShares.of(nodes.all()), slices);

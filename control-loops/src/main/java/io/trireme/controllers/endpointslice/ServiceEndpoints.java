@@ -31,11 +31,9 @@ final class ServiceEndpoints {
         Map<List<EndpointPort>, List<Endpoint>> byPorts = new LinkedHashMap<>();
         for (Pod pod : pods) {
             ServicePods.address(pod, family)
-                    .ifPresent(
-                            address ->
-                                    byPorts.computeIfAbsent(
-                                                    ports(service, pod), _ -> new ArrayList<>())
-                                            .add(endpoint(service, pod, address, nodes)));
+                    .ifPresent(address ->
+                            byPorts.computeIfAbsent(ports(service, pod), _ -> new ArrayList<>())
+                                    .add(endpoint(service, pod, address, nodes)));
         }
         return byPorts;
     }
@@ -71,11 +69,10 @@ final class ServiceEndpoints {
     /** The Service's ports as this pod has them; a named port that it lacks is left out. */
     private static List<EndpointPort> ports(Service service, Pod pod) {
         return ServicePods.ports(service).stream()
-                .flatMap(
-                        port ->
-                                ServicePods.targetPort(port, pod)
-                                        .map(number -> port(port, number))
-                                        .stream())
+                .flatMap(port ->
+                        ServicePods.targetPort(port, pod)
+                                .map(number -> port(port, number))
+                                .stream())
                 .toList();
     }
 

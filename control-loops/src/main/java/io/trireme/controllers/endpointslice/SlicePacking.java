@@ -62,14 +62,10 @@ record SlicePacking(List<SliceContent> slices, List<EndpointSlice> unused) {
                 slices.add(new SliceContent(Optional.empty(), family, ports, into));
             }
         }
-        fillings.forEach(
-                filling ->
-                        slices.add(
-                                new SliceContent(
-                                        Optional.of(filling.slice()),
-                                        family,
-                                        ports,
-                                        filling.endpoints())));
+        fillings.forEach(filling ->
+                slices.add(
+                        new SliceContent(
+                                Optional.of(filling.slice()), family, ports, filling.endpoints())));
         return new SlicePacking(slices, unused);
     }
 

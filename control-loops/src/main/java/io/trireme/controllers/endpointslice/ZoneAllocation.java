@@ -23,23 +23,19 @@ record ZoneAllocation(double wanted, int max) {
     static Optional<SortedMap<String, ZoneAllocation>> of(ZoneShares shares, int endpoints) {
         SortedMap<String, Integer> fewest = new TreeMap<>();
         shares.byZone()
-                .forEach(
-                        (zone, share) ->
-                                fewest.put(
-                                        zone,
-                                        (int) Math.ceil(share * endpoints / (1 + OVERLOAD_MAX))));
+                .forEach((zone, share) ->
+                        fewest.put(zone, (int) Math.ceil(share * endpoints / (1 + OVERLOAD_MAX))));
         int spare = endpoints - fewest.values().stream().mapToInt(Integer::intValue).sum();
         if (spare < 0) {
             return Optional.empty();
         }
         SortedMap<String, ZoneAllocation> allocations = new TreeMap<>();
-        fewest.forEach(
-                (zone, min) ->
-                        allocations.put(
-                                zone,
-                                new ZoneAllocation(
-                                        Math.max(shares.byZone().get(zone) * endpoints, min),
-                                        min + spare)));
+        fewest.forEach((zone, min) ->
+                allocations.put(
+                        zone,
+                        new ZoneAllocation(
+                                Math.max(shares.byZone().get(zone) * endpoints, min),
+                                min + spare)));
         return Optional.of(allocations);
     }
 
@@ -51,9 +47,8 @@ record ZoneAllocation(double wanted, int max) {
     static SortedMap<String, Integer> moves(
             SortedMap<String, ZoneAllocation> allocations, Map<String, Integer> present) {
         SortedMap<String, Double> surplus = new TreeMap<>();
-        allocations.forEach(
-                (zone, allocation) ->
-                        surplus.put(zone, present.getOrDefault(zone, 0) - allocation.wanted()));
+        allocations.forEach((zone, allocation) ->
+                surplus.put(zone, present.getOrDefault(zone, 0) - allocation.wanted()));
         SortedMap<String, Integer> moves = new TreeMap<>();
         while (true) {
             Comparator<Map.Entry<String, Double>> bySurplus = Map.Entry.comparingByValue();

@@ -155,11 +155,10 @@ record ZoneHints(List<SliceContent> slices, Optional<String> refusal) {
                                         .map(Map.Entry::getKey)
                                         .findFirst()
                                 : Optional.empty();
-                taker.ifPresent(
-                        zone -> {
-                            moves.merge(endpoint.getZone(), -1, Integer::sum);
-                            moves.merge(zone, 1, Integer::sum);
-                        });
+                taker.ifPresent(zone -> {
+                    moves.merge(endpoint.getZone(), -1, Integer::sum);
+                    moves.merge(zone, 1, Integer::sum);
+                });
                 lent.add(taker.map(zone -> meantFor(endpoint, zone)).orElse(endpoint));
             }
             return lent;

@@ -44,9 +44,8 @@ record ZoneShares(SortedMap<String, Double> byZone) {
         }
         BigDecimal total = cpus.values().stream().reduce(BigDecimal.ZERO, BigDecimal::add);
         SortedMap<String, Double> shares = new TreeMap<>();
-        cpus.forEach(
-                (zone, cpu) ->
-                        shares.put(zone, cpu.divide(total, MathContext.DECIMAL64).doubleValue()));
+        cpus.forEach((zone, cpu) ->
+                shares.put(zone, cpu.divide(total, MathContext.DECIMAL64).doubleValue()));
         return new ZoneShares(shares);
     }
 

@@ -82,10 +82,8 @@ record MirrorPlan(SliceChanges changes, int skipped) {
         Optional<EndpointSlice> before =
                 unused.stream()
                         .filter(slice -> group.family().equals(slice.getAddressType()))
-                        .filter(
-                                slice ->
-                                        SliceContent.portsKey(SliceContent.ports(slice))
-                                                .equals(key))
+                        .filter(slice ->
+                                SliceContent.portsKey(SliceContent.ports(slice)).equals(key))
                         .findFirst();
         before.ifPresent(unused::remove);
         return new SliceContent(
@@ -125,14 +123,13 @@ record MirrorPlan(SliceChanges changes, int skipped) {
 
     private static List<EndpointPort> ports(EndpointSubset subset) {
         return orEmpty(subset.getPorts()).stream()
-                .map(
-                        port ->
-                                new EndpointPortBuilder()
-                                        .withName(port.getName() == null ? "" : port.getName())
-                                        .withProtocol(port.getProtocol())
-                                        .withPort(port.getPort())
-                                        .withAppProtocol(port.getAppProtocol())
-                                        .build())
+                .map(port ->
+                        new EndpointPortBuilder()
+                                .withName(port.getName() == null ? "" : port.getName())
+                                .withProtocol(port.getProtocol())
+                                .withPort(port.getPort())
+                                .withAppProtocol(port.getAppProtocol())
+                                .build())
                 .toList();
     }
 

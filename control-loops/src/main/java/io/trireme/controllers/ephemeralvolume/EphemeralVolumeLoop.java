@@ -51,12 +51,10 @@ public final class EphemeralVolumeLoop {
         // What a pod asks for never changes, and its end is the garbage collector's matter.
         caches.pods().addHandler(Handlers.of(pod -> wake(queue, pod), (_, _) -> {}, _ -> {}));
         claims.addHandler(
-                Handlers.deleted(
-                        claim ->
-                                caches.pods()
-                                        .byIndex(
-                                                ClusterCaches.CLAIM, ObjectKey.of(claim).toString())
-                                        .forEach(pod -> wake(queue, pod))));
+                Handlers.deleted(claim ->
+                        caches.pods()
+                                .byIndex(ClusterCaches.CLAIM, ObjectKey.of(claim).toString())
+                                .forEach(pod -> wake(queue, pod))));
         return new QueueLoop<>(
                 NAME,
                 COMPONENT,

@@ -107,11 +107,10 @@ public final class FailoverObstacles {
         return volumes.stream()
                 .filter(volume -> isLocal(volume, PodStates.node(pod)))
                 .findFirst()
-                .map(
-                        volume ->
-                                "its volume "
-                                        + name(volume)
-                                        + " is local to the node. Use a StorageClass whose volumes other nodes can mount");
+                .map(volume ->
+                        "its volume "
+                                + name(volume)
+                                + " is local to the node. Use a StorageClass whose volumes other nodes can mount");
     }
 
     /** Drivers pin a volume by labels of their own, so look for another Node that fits. */
@@ -155,10 +154,8 @@ public final class FailoverObstacles {
             }
         }
         return PodClaims.volumes(pod).stream()
-                .filter(
-                        inline ->
-                                !isProvenByExpiry(
-                                        VolumeProof.of(inline), uid(pod), declaration.guarded()))
+                .filter(inline ->
+                        !isProvenByExpiry(VolumeProof.of(inline), uid(pod), declaration.guarded()))
                 .findFirst()
                 .map(inline -> unproven(inline.getName()));
     }

@@ -143,10 +143,8 @@ public final class FencedFailoverLoop {
         List<Pod> unfinished = caches.pods().byIndex(FENCED, name);
         List<Pod> fenced =
                 unfinished.stream()
-                        .filter(
-                                pod ->
-                                        declaration.restored()
-                                                || !declaration.revoked().contains(uid(pod)))
+                        .filter(pod ->
+                                declaration.restored() || !declaration.revoked().contains(uid(pod)))
                         .toList();
         if (fenced.isEmpty()) {
             silences.remove(name);
@@ -195,13 +193,12 @@ public final class FencedFailoverLoop {
             Pod pod, Optional<Node> node, FenceDeclaration declaration) {
         return new FailoverObstacles(declaration, cluster, Optional.empty())
                 .find(pod)
-                .map(
-                        found ->
-                                node.isEmpty()
-                                                && (declaration.restored()
-                                                        || volumes.needsProofFromNode(pod))
-                                        ? NODE_DELETED
-                                        : found);
+                .map(found ->
+                        node.isEmpty()
+                                        && (declaration.restored()
+                                                || volumes.needsProofFromNode(pod))
+                                ? NODE_DELETED
+                                : found);
     }
 
     private static Optional<List<String>> volumesInUse(Optional<Node> node) {

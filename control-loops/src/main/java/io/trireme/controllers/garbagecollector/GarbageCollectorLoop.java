@@ -174,11 +174,10 @@ public final class GarbageCollectorLoop {
             throws InterruptedException {
         List<OwnerReference> unblocked =
                 Owners.references(object).stream()
-                        .map(
-                                one ->
-                                        new OwnerReferenceBuilder(one)
-                                                .withBlockOwnerDeletion(false)
-                                                .build())
+                        .map(one ->
+                                new OwnerReferenceBuilder(one)
+                                        .withBlockOwnerDeletion(false)
+                                        .build())
                         .toList();
         return writes.setOwners(key, object, unblocked);
     }

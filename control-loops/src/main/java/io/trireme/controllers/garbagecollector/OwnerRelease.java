@@ -94,11 +94,10 @@ final class OwnerRelease {
 
     private boolean isLate(ObjectMeta owner) {
         return Timestamps.parse(owner.getDeletionTimestamp())
-                .map(
-                        deleted ->
-                                timelines
-                                        .begin(owner.getUid())
-                                        .remaining(deleted, MetadataCaches.SYNC_LIMIT))
+                .map(deleted ->
+                        timelines
+                                .begin(owner.getUid())
+                                .remaining(deleted, MetadataCaches.SYNC_LIMIT))
                 .filter(Duration::isNegative)
                 .isPresent();
     }

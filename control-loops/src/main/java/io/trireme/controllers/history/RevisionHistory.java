@@ -187,15 +187,13 @@ public final class RevisionHistory<O extends HasMetadata> {
      */
     private boolean passes(ControllerRevision taken, Workload<O> workload) {
         return Owners.controllerOf(taken)
-                .map(
-                        owner ->
-                                owner.getKind().equals(workload.reference().getKind())
-                                        && owner.getName().equals(workload.reference().getName())
-                                        && !owner.getUid().equals(workload.reference().getUid()))
-                .orElseGet(
-                        () ->
-                                LabelMatcher.of(workload.selector())
-                                        .matches(taken.getMetadata().getLabels()));
+                .map(owner ->
+                        owner.getKind().equals(workload.reference().getKind())
+                                && owner.getName().equals(workload.reference().getName())
+                                && !owner.getUid().equals(workload.reference().getUid()))
+                .orElseGet(() ->
+                        LabelMatcher.of(workload.selector())
+                                .matches(taken.getMetadata().getLabels()));
     }
 
     private ControllerRevision newRevision(Workload<O> workload, long number, int collisions) {

@@ -59,15 +59,14 @@ record MetricsCall(ApiClient client, String api) {
 
     private static String query(SortedMap<String, String> selectors) {
         var query = new StringBuilder();
-        selectors.forEach(
-                (name, value) -> {
-                    if (!value.isEmpty()) {
-                        query.append(query.isEmpty() ? '?' : '&')
-                                .append(name)
-                                .append('=')
-                                .append(encode(value));
-                    }
-                });
+        selectors.forEach((name, value) -> {
+            if (!value.isEmpty()) {
+                query.append(query.isEmpty() ? '?' : '&')
+                        .append(name)
+                        .append('=')
+                        .append(encode(value));
+            }
+        });
         return query.toString();
     }
 

@@ -43,14 +43,9 @@ record SelectorProblem(String event, String problem, String condition, String me
         List<ObjectKey> rivals =
                 new TreeMap<>(selectors)
                         .entrySet().stream()
-                                .filter(
-                                        entry ->
-                                                pods.stream()
-                                                        .anyMatch(
-                                                                pod ->
-                                                                        selects(
-                                                                                entry.getValue(),
-                                                                                pod)))
+                                .filter(entry ->
+                                        pods.stream()
+                                                .anyMatch(pod -> selects(entry.getValue(), pod)))
                                 .map(Map.Entry::getKey)
                                 .toList();
         if (rivals.size() < 2) {

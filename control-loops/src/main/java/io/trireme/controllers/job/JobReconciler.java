@@ -181,14 +181,13 @@ final class JobReconciler {
         OwnedPods actor = ownedPods(job);
         List<Callable<Pod>> deletions = new ArrayList<>();
         for (Pod pod : plan.delete()) {
-            deletions.add(
-                    () -> {
-                        if (plan.verdict().isEmpty()) {
-                            untrack(pod, knowledge);
-                        }
-                        boolean _ = actor.delete(pod);
-                        return pod;
-                    });
+            deletions.add(() -> {
+                if (plan.verdict().isEmpty()) {
+                    untrack(pod, knowledge);
+                }
+                boolean _ = actor.delete(pod);
+                return pod;
+            });
         }
         var outcome = calls.runAll(deletions);
         failures.addAll(outcome.failures());
@@ -200,13 +199,12 @@ final class JobReconciler {
             throws InterruptedException {
         List<Callable<Pod>> additions = new ArrayList<>();
         for (Pod pod : plan.track()) {
-            additions.add(
-                    () -> {
-                        Pod tracked = finalizer.add(pod);
-                        writes.ofDependents().wrote(key, tracked);
-                        knowledge.released().remove(pod.getMetadata().getUid());
-                        return tracked;
-                    });
+            additions.add(() -> {
+                Pod tracked = finalizer.add(pod);
+                writes.ofDependents().wrote(key, tracked);
+                knowledge.released().remove(pod.getMetadata().getUid());
+                return tracked;
+            });
         }
         failures.addAll(calls.runAll(additions).failures());
     }

@@ -236,12 +236,8 @@ final class JobState {
             pods.stream()
                     .filter(pod -> tracked(pod) && placed(pod) && failed(pod))
                     .filter(pod -> !settled.contains(JobPods.index(pod).orElseThrow()))
-                    .forEach(
-                            pod ->
-                                    last.merge(
-                                            JobPods.index(pod).orElseThrow(),
-                                            pod,
-                                            JobState::later));
+                    .forEach(pod ->
+                            last.merge(JobPods.index(pod).orElseThrow(), pod, JobState::later));
         }
         return last;
     }

@@ -91,10 +91,8 @@ final class KnownJob {
         List<Pod> news =
                 state.pods().stream()
                         // What was deleted as surplus did not fail.
-                        .filter(
-                                pod ->
-                                        state.tracked(pod)
-                                                || (!endsKnown && !PodStates.terminating(pod)))
+                        .filter(pod ->
+                                state.tracked(pod) || (!endsKnown && !PodStates.terminating(pod)))
                         .toList();
         endsKnown = true;
         backoff =

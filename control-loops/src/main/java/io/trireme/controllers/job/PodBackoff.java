@@ -86,14 +86,10 @@ record PodBackoff(SortedMap<String, Instant> failures, Instant lastSuccess) {
      */
     static Instant endedAt(Pod pod) {
         return containersEnded(pod)
-                .or(
-                        () ->
-                                PodStates.condition(pod, "Ready")
-                                        .filter(ready -> "False".equals(ready.getStatus()))
-                                        .flatMap(
-                                                ready ->
-                                                        Timestamps.parse(
-                                                                ready.getLastTransitionTime())))
+                .or(() ->
+                        PodStates.condition(pod, "Ready")
+                                .filter(ready -> "False".equals(ready.getStatus()))
+                                .flatMap(ready -> Timestamps.parse(ready.getLastTransitionTime())))
                 .or(() -> deleted(pod))
                 .or(() -> Timestamps.parse(pod.getMetadata().getCreationTimestamp()))
                 .orElse(Instant.EPOCH);

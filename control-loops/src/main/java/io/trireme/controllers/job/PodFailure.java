@@ -68,10 +68,9 @@ record PodFailure(Action action, String message) {
             return statuses(pod)
                     .filter(one -> matches(rule.getOnExitCodes(), one))
                     .findFirst()
-                    .map(
-                            one ->
-                                    "Container %s for pod %s failed with exit code %d"
-                                            .formatted(one.getName(), name, exitCode(one)));
+                    .map(one ->
+                            "Container %s for pod %s failed with exit code %d"
+                                    .formatted(one.getName(), name, exitCode(one)));
         }
         return conditions(pod)
                 .filter(one -> matches(rule, one))
@@ -116,9 +115,8 @@ record PodFailure(Action action, String message) {
 
     private static boolean matches(PodFailurePolicyRule rule, PodCondition condition) {
         return orEmpty(rule.getOnPodConditions())
-                .anyMatch(
-                        pattern ->
-                                pattern.getType().equals(condition.getType())
-                                        && pattern.getStatus().equals(condition.getStatus()));
+                .anyMatch(pattern ->
+                        pattern.getType().equals(condition.getType())
+                                && pattern.getStatus().equals(condition.getStatus()));
     }
 }

@@ -64,10 +64,8 @@ final class StatusPlan {
         status.noteEndedPods(deleted);
         status.start(now);
         plan.verdict()
-                .ifPresent(
-                        one ->
-                                status.condition(
-                                        status.noted, one.announcement(), "True", one, now));
+                .ifPresent(one ->
+                        status.condition(status.noted, one.announcement(), "True", one, now));
         return status;
     }
 
@@ -148,15 +146,14 @@ final class StatusPlan {
         Set<String> kept = uids(state.toReplace().values());
         return state.pods().stream()
                 .filter(state::tracked)
-                .filter(
-                        pod -> {
-                            String uid = pod.getMetadata().getUid();
-                            return state.dying()
-                                    || JobState.succeeded(pod)
-                                    || (state.failed(pod) && !kept.contains(uid))
-                                    || (verdict.isPresent()
-                                            && (!PodStates.active(pod) || deleted.contains(uid)));
-                        })
+                .filter(pod -> {
+                    String uid = pod.getMetadata().getUid();
+                    return state.dying()
+                            || JobState.succeeded(pod)
+                            || (state.failed(pod) && !kept.contains(uid))
+                            || (verdict.isPresent()
+                                    && (!PodStates.active(pod) || deleted.contains(uid)));
+                })
                 .toList();
     }
 

@@ -79,13 +79,12 @@ final class StrayPods {
         }
         List<Callable<Boolean>> removals =
                 strays.stream()
-                        .map(
-                                pod ->
-                                        (Callable<Boolean>)
-                                                () -> {
-                                                    finalizer.remove(pod);
-                                                    return true;
-                                                })
+                        .map(pod ->
+                                (Callable<Boolean>)
+                                        () -> {
+                                            finalizer.remove(pod);
+                                            return true;
+                                        })
                         .toList();
         List<RuntimeException> failures = calls.runAll(removals).failures();
         if (!failures.isEmpty()) {

@@ -57,12 +57,9 @@ record Verdict(boolean success, String reason, String message) {
     static Optional<Verdict> announced(JobStatus status) {
         return JobStates.condition(status, SUCCESS)
                 .or(() -> JobStates.condition(status, FAILURE))
-                .map(
-                        one ->
-                                new Verdict(
-                                        one.getType().equals(SUCCESS),
-                                        one.getReason(),
-                                        one.getMessage()));
+                .map(one ->
+                        new Verdict(
+                                one.getType().equals(SUCCESS), one.getReason(), one.getMessage()));
     }
 
     private static Verdict failure(String reason, String message) {
@@ -113,11 +110,10 @@ record Verdict(boolean success, String reason, String message) {
     private static Optional<Verdict> tooLate(JobState state, Timeline time) {
         return untilDeadline(state, time)
                 .filter(left -> !left.isPositive())
-                .map(
-                        _ ->
-                                failure(
-                                        "DeadlineExceeded",
-                                        "Job was active longer than specified deadline"));
+                .map(_ ->
+                        failure(
+                                "DeadlineExceeded",
+                                "Job was active longer than specified deadline"));
     }
 
     /** How long the Job may still be active; empty without a deadline. A suspended one rests. */

@@ -49,17 +49,15 @@ public record AddressPool(List<Span> spans) {
                 dash < 0
                         ? IpRange.find(part).map(AddressPool::hosts)
                         : IpAddress.find(part.substring(0, dash).strip())
-                                .flatMap(
-                                        first ->
-                                                IpAddress.find(part.substring(dash + 1).strip())
-                                                        .map(last -> new Span(first, last)));
-        return span.orElseThrow(
-                () ->
-                        new IllegalArgumentException(
-                                "\""
-                                        + part
-                                        + "\" is neither a network such as 192.0.2.0/24 nor a span"
-                                        + " such as 192.0.2.10-192.0.2.20"));
+                                .flatMap(first ->
+                                        IpAddress.find(part.substring(dash + 1).strip())
+                                                .map(last -> new Span(first, last)));
+        return span.orElseThrow(() ->
+                new IllegalArgumentException(
+                        "\""
+                                + part
+                                + "\" is neither a network such as 192.0.2.0/24 nor a span"
+                                + " such as 192.0.2.10-192.0.2.20"));
     }
 
     private static Span hosts(IpRange network) {

@@ -71,11 +71,10 @@ final class HaproxyPlan {
         boolean v4 = Services.families(service).getFirst().equals(Services.IPV4);
         List<IpAddress> backends =
                 nodes.stream()
-                        .flatMap(
-                                node ->
-                                        BalancedNodes.addresses(node).stream()
-                                                .filter(address -> address.isV4() == v4)
-                                                .limit(1))
+                        .flatMap(node ->
+                                BalancedNodes.addresses(node).stream()
+                                        .filter(address -> address.isV4() == v4)
+                                        .limit(1))
                         .distinct()
                         .toList();
         var text = new StringBuilder(HEADER + DEFAULTS);

@@ -239,12 +239,11 @@ public final class LoadBalancerLoop {
     private Service reachedAt(Service service, List<String> addresses) {
         List<LoadBalancerIngress> ingress =
                 addresses.stream()
-                        .map(
-                                ip ->
-                                        new LoadBalancerIngressBuilder()
-                                                .withIp(ip)
-                                                .withIpMode(provider.isProxy() ? "Proxy" : "VIP")
-                                                .build())
+                        .map(ip ->
+                                new LoadBalancerIngressBuilder()
+                                        .withIp(ip)
+                                        .withIpMode(provider.isProxy() ? "Proxy" : "VIP")
+                                        .build())
                         .toList();
         return new ServiceBuilder(service)
                 .editOrNewStatus()

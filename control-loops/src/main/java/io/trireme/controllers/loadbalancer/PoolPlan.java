@@ -39,12 +39,11 @@ final class PoolPlan {
         for (Service other : services) {
             if (!Objects.equals(uid, other.getMetadata().getUid())) {
                 addresses(other)
-                        .forEach(
-                                address ->
-                                        holders.merge(
-                                                address,
-                                                other,
-                                                (a, b) -> BY_AGE.compare(a, b) <= 0 ? a : b));
+                        .forEach(address ->
+                                holders.merge(
+                                        address,
+                                        other,
+                                        (a, b) -> BY_AGE.compare(a, b) <= 0 ? a : b));
             }
         }
     }

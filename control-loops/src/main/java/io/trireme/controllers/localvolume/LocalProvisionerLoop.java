@@ -76,11 +76,10 @@ public final class LocalProvisionerLoop {
         caches.nodes().addIndex(OFFERING, node -> offers(node) ? List.of("true") : List.of());
         caches.volumes()
                 .addHandler(
-                        Handlers.bothStates(
-                                volume ->
-                                        LocalVolumePlan.findNode(volume)
-                                                .map(Key.OfNode::new)
-                                                .ifPresent(queue::add)));
+                        Handlers.bothStates(volume ->
+                                LocalVolumePlan.findNode(volume)
+                                        .map(Key.OfNode::new)
+                                        .ifPresent(queue::add)));
         Consumer<Node> wakeNode =
                 node -> {
                     if (offers(node)) {
@@ -102,12 +101,11 @@ public final class LocalProvisionerLoop {
                                 wakeNode));
         caches.claims()
                 .addHandler(
-                        Handlers.each(
-                                claim -> {
-                                    if (ProvisioningPlan.isRequested(claim)) {
-                                        queue.add(new Key.Claim(ObjectKey.of(claim)));
-                                    }
-                                }));
+                        Handlers.each(claim -> {
+                            if (ProvisioningPlan.isRequested(claim)) {
+                                queue.add(new Key.Claim(ObjectKey.of(claim)));
+                            }
+                        }));
         caches.classes().addHandler(Handlers.each(_ -> queue.add(new Key.DefaultClass())));
         return QueueLoop.of(
                 NAME, 1, queue, term -> new LocalProvisionerLoop(caches, term)::reconcile);
@@ -143,11 +141,8 @@ public final class LocalProvisionerLoop {
         }
         boolean otherDefault =
                 caches.classes().list().stream()
-                        .filter(
-                                other ->
-                                        !other.getMetadata()
-                                                .getName()
-                                                .equals(ProvisioningPlan.CLASS_NAME))
+                        .filter(other ->
+                                !other.getMetadata().getName().equals(ProvisioningPlan.CLASS_NAME))
                         .anyMatch(VolumeStates::isDefault);
         var classes = term.client().resource(StorageClass.class);
         Optional<StorageClass> own =

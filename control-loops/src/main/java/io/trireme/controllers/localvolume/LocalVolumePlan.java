@@ -110,11 +110,10 @@ final class LocalVolumePlan {
     private static Step request(String request, Optional<String> result) {
         return new Step.Request(
                 request,
-                result.filter(
-                        text ->
-                                !text.equals(LocalVolumeProtocol.CREATED)
-                                        && !text.equals(LocalVolumeProtocol.RESTORED)
-                                        && !text.equals(LocalVolumeProtocol.REMOVED)));
+                result.filter(text ->
+                        !text.equals(LocalVolumeProtocol.CREATED)
+                                && !text.equals(LocalVolumeProtocol.RESTORED)
+                                && !text.equals(LocalVolumeProtocol.REMOVED)));
     }
 
     /** Whether the volume's path is the one that the node derives from its name. */

@@ -83,15 +83,14 @@ public final class NamespaceLoop {
         // The end of the last pod is what a deletion waits for most.
         caches.pods()
                 .addHandler(
-                        Handlers.deleted(
-                                pod -> {
-                                    String namespace = pod.getMetadata().getNamespace();
-                                    if (caches.pods().isEmpty(namespace)) {
-                                        caches.namespaces()
-                                                .find(ObjectKey.clusterScoped(namespace))
-                                                .ifPresent(one -> wake(queue, one));
-                                    }
-                                }));
+                        Handlers.deleted(pod -> {
+                            String namespace = pod.getMetadata().getNamespace();
+                            if (caches.pods().isEmpty(namespace)) {
+                                caches.namespaces()
+                                        .find(ObjectKey.clusterScoped(namespace))
+                                        .ifPresent(one -> wake(queue, one));
+                            }
+                        }));
         return new QueueLoop<>(
                 NAME,
                 NAME,

@@ -59,11 +59,8 @@ public final class NetworkPolicyLoop {
         policies.addHandler(Handlers.each(policy -> queue.add(ObjectKey.of(policy))));
         slices.addIndex(BY_GROUP, slice -> findGroup(slice).stream().toList());
         slices.addHandler(
-                Handlers.bothStates(
-                        slice ->
-                                findGroup(slice)
-                                        .map(ObjectKey::clusterScoped)
-                                        .ifPresent(queue::add)));
+                Handlers.bothStates(slice ->
+                        findGroup(slice).map(ObjectKey::clusterScoped).ifPresent(queue::add)));
         return QueueLoop.of(
                 NAME,
                 workers,

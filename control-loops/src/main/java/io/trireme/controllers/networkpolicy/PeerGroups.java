@@ -61,12 +61,11 @@ final class PeerGroups {
     List<Member> membersOf(String id) {
         // The cache is ahead of its handlers, and a group that is in use must not look empty.
         return Optional.ofNullable(watched.get(id))
-                .or(
-                        () ->
-                                policiesOf(id).stream()
-                                        .flatMap(PeerGroups::groupsOf)
-                                        .filter(group -> group.id().equals(id))
-                                        .findFirst())
+                .or(() ->
+                        policiesOf(id).stream()
+                                .flatMap(PeerGroups::groupsOf)
+                                .filter(group -> group.id().equals(id))
+                                .findFirst())
                 .map(this::members)
                 .orElse(List.of());
     }
@@ -106,9 +105,8 @@ final class PeerGroups {
         return group.namespaces().matchesEverything()
                 || namespaces
                         .find(ObjectKey.clusterScoped(namespace))
-                        .filter(
-                                found ->
-                                        group.namespaces().matches(found.getMetadata().getLabels()))
+                        .filter(found ->
+                                group.namespaces().matches(found.getMetadata().getLabels()))
                         .isPresent();
     }
 
@@ -162,23 +160,21 @@ final class PeerGroups {
         }
         var affected = new ArrayList<>(List.of(pod));
         addresses.forEach(address -> affected.addAll(pods.byIndex(BY_ADDRESS, address)));
-        watched.forEach(
-                (id, group) -> {
-                    if (affected.stream().anyMatch(one -> !ports(group, one).isEmpty())) {
-                        wake.accept(id);
-                    }
-                });
+        watched.forEach((id, group) -> {
+            if (affected.stream().anyMatch(one -> !ports(group, one).isEmpty())) {
+                wake.accept(id);
+            }
+        });
     }
 
     private void namespaceChanged(Namespace namespace) {
-        watched.forEach(
-                (id, group) -> {
-                    if (group instanceof PeerGroup.Selected selected
-                            && !selected.namespaces().matchesEverything()
-                            && selected.namespaces().matches(namespace.getMetadata().getLabels())) {
-                        wake.accept(id);
-                    }
-                });
+        watched.forEach((id, group) -> {
+            if (group instanceof PeerGroup.Selected selected
+                    && !selected.namespaces().matchesEverything()
+                    && selected.namespaces().matches(namespace.getMetadata().getLabels())) {
+                wake.accept(id);
+            }
+        });
     }
 
     private static Stream<PeerGroup> groupsOf(NetworkPolicy policy) {

@@ -60,9 +60,8 @@ record PeerSlicePlan(
             kept.add(staying);
         }
         var waiting = new LinkedHashMap<Kind, List<Member>>();
-        unplaced.forEach(
-                member ->
-                        waiting.computeIfAbsent(member.kind(), _ -> new ArrayList<>()).add(member));
+        unplaced.forEach(member ->
+                waiting.computeIfAbsent(member.kind(), _ -> new ArrayList<>()).add(member));
         var names = new HashSet<String>();
         for (int i = 0; i < existing.size(); i++) {
             EndpointSlice slice = existing.get(i);
@@ -75,14 +74,13 @@ record PeerSlicePlan(
                 plan.update.add(slice.edit().withEndpoints(endpoints(content)).build());
             }
         }
-        waiting.forEach(
-                (kind, rest) -> {
-                    while (!rest.isEmpty()) {
-                        var content = new ArrayList<Member>();
-                        fill(content, rest);
-                        plan.create.add(slice(group, freeName(group, names), kind, content));
-                    }
-                });
+        waiting.forEach((kind, rest) -> {
+            while (!rest.isEmpty()) {
+                var content = new ArrayList<Member>();
+                fill(content, rest);
+                plan.create.add(slice(group, freeName(group, names), kind, content));
+            }
+        });
         return plan;
     }
 
@@ -114,15 +112,14 @@ record PeerSlicePlan(
 
     private static List<Endpoint> endpoints(List<Member> members) {
         return members.stream()
-                .map(
-                        member ->
-                                new EndpointBuilder()
-                                        .withAddresses(member.address())
-                                        .withNewTargetRef()
-                                        .withKind("Pod")
-                                        .withUid(member.podUid())
-                                        .endTargetRef()
-                                        .build())
+                .map(member ->
+                        new EndpointBuilder()
+                                .withAddresses(member.address())
+                                .withNewTargetRef()
+                                .withKind("Pod")
+                                .withUid(member.podUid())
+                                .endTargetRef()
+                                .build())
                 .toList();
     }
 

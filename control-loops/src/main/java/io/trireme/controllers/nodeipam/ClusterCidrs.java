@@ -76,15 +76,13 @@ public record ClusterCidrs(List<Block> blocks, List<IpRange> reserved) {
     private static List<IpRange> ranges(List<String> texts) {
         return texts.stream()
                 .map(String::strip)
-                .map(
-                        text ->
-                                IpRange.find(text)
-                                        .orElseThrow(
-                                                () ->
-                                                        new IllegalArgumentException(
-                                                                "\""
-                                                                        + text
-                                                                        + "\" is not a range such as 10.244.0.0/16")))
+                .map(text ->
+                        IpRange.find(text)
+                                .orElseThrow(() ->
+                                        new IllegalArgumentException(
+                                                "\""
+                                                        + text
+                                                        + "\" is not a range such as 10.244.0.0/16")))
                 .toList();
     }
 

@@ -108,13 +108,12 @@ public final class NodeIpamLoop {
         if (network.conflictsWithAny(all)) {
             caches.nodes()
                     .find(key)
-                    .ifPresent(
-                            node ->
-                                    term.events()
-                                            .warning(
-                                                    node,
-                                                    "PodNetworkConflict",
-                                                    "Other nodes use WireGuard, so this node gets no pod range until every server has pod-network: wireguard"));
+                    .ifPresent(node ->
+                            term.events()
+                                    .warning(
+                                            node,
+                                            "PodNetworkConflict",
+                                            "Other nodes use WireGuard, so this node gets no pod range until every server has pod-network: wireguard"));
             return Optional.of(EXHAUSTED_WAIT);
         }
         List<ObjectKey> batch =
@@ -167,13 +166,11 @@ public final class NodeIpamLoop {
     private void tell(ObjectKey key, String status) {
         caches.nodes()
                 .find(key)
-                .ifPresent(
-                        node ->
-                                term.events()
-                                        .normal(
-                                                node,
-                                                status,
-                                                "Node %s status is now: %s"
-                                                        .formatted(key.name(), status)));
+                .ifPresent(node ->
+                        term.events()
+                                .normal(
+                                        node,
+                                        status,
+                                        "Node %s status is now: %s".formatted(key.name(), status)));
     }
 }

@@ -78,11 +78,10 @@ final class NodeTaints {
             keys.add(UNSCHEDULABLE);
         }
         List<Taint> taints = new ArrayList<>(Tolerations.taints(node));
-        taints.removeIf(
-                taint ->
-                        NO_SCHEDULE.equals(taint.getEffect())
-                                && NO_SCHEDULE_KEYS.contains(taint.getKey())
-                                && !keys.contains(taint.getKey()));
+        taints.removeIf(taint ->
+                NO_SCHEDULE.equals(taint.getEffect())
+                        && NO_SCHEDULE_KEYS.contains(taint.getKey())
+                        && !keys.contains(taint.getKey()));
         for (String key : keys) {
             addIfAbsent(taints, key, NO_SCHEDULE, now);
         }
@@ -123,10 +122,8 @@ final class NodeTaints {
     private static void addIfAbsent(List<Taint> taints, String key, String effect, Instant now) {
         boolean present =
                 taints.stream()
-                        .anyMatch(
-                                taint ->
-                                        taint.getKey().equals(key)
-                                                && effect.equals(taint.getEffect()));
+                        .anyMatch(taint ->
+                                taint.getKey().equals(key) && effect.equals(taint.getEffect()));
         if (!present) {
             taints.add(
                     new TaintBuilder()

@@ -69,10 +69,8 @@ record ReplicaSetStatusPlan(ReplicaSetStatus status, Optional<Duration> lookAgai
         Map<String, String> labels = template == null ? Map.of() : template.getLabels();
         return (int)
                 active.stream()
-                        .filter(
-                                pod ->
-                                        LabelMatcher.matchesAll(
-                                                labels, pod.getMetadata().getLabels()))
+                        .filter(pod ->
+                                LabelMatcher.matchesAll(labels, pod.getMetadata().getLabels()))
                         .count();
     }
 

@@ -65,11 +65,10 @@ public final class ResourceClaimLoop {
                 Handlers.of(this::podChanged, (_, pod) -> podChanged(pod), this::wakeClaims));
         templates.addHandler(Handlers.each(template -> wakePods(BY_TEMPLATE, template)));
         claims.addHandler(
-                Handlers.each(
-                        claim -> {
-                            queue.add(new Key(false, ObjectKey.of(claim)));
-                            wakePods(BY_CLAIM, claim);
-                        }));
+                Handlers.each(claim -> {
+                    queue.add(new Key(false, ObjectKey.of(claim)));
+                    wakePods(BY_CLAIM, claim);
+                }));
     }
 
     private static List<String> awaitedTemplates(Pod pod) {

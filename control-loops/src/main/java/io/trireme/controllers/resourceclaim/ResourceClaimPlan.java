@@ -45,9 +45,8 @@ final class ResourceClaimPlan {
 
     static Optional<ObjectKey> findOwningPod(ResourceClaim claim) {
         return Owners.controllerOf(claim)
-                .filter(
-                        owner ->
-                                "v1".equals(owner.getApiVersion()) && "Pod".equals(owner.getKind()))
+                .filter(owner ->
+                        "v1".equals(owner.getApiVersion()) && "Pod".equals(owner.getKind()))
                 .map(owner -> new ObjectKey(claim.getMetadata().getNamespace(), owner.getName()));
     }
 

@@ -60,11 +60,9 @@ final class ResourceClaimReconciler {
         var statuses = new ArrayList<>(PodResourceClaims.statuses(pod));
         for (PodResourceClaim entry : PodResourceClaims.ungenerated(pod)) {
             generate(pod, entry)
-                    .ifPresent(
-                            claim ->
-                                    statuses.add(
-                                            new PodResourceClaimStatus(
-                                                    entry.getName(), claim.name())));
+                    .ifPresent(claim ->
+                            statuses.add(
+                                    new PodResourceClaimStatus(entry.getName(), claim.name())));
         }
         if (statuses.size() > PodResourceClaims.statuses(pod).size()) {
             var version = Map.of("resourceVersion", pod.getMetadata().getResourceVersion());

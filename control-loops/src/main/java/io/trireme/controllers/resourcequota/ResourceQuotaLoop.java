@@ -172,11 +172,9 @@ public final class ResourceQuotaLoop {
                             ? Map.of()
                             : quota.getStatus().getUsed();
             return status.getUsed().entrySet().stream()
-                    .anyMatch(
-                            used ->
-                                    before.containsKey(used.getKey())
-                                            && used.getValue().compareTo(before.get(used.getKey()))
-                                                    < 0);
+                    .anyMatch(used ->
+                            before.containsKey(used.getKey())
+                                    && used.getValue().compareTo(before.get(used.getKey())) < 0);
         }
     }
 

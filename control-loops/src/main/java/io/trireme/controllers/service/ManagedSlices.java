@@ -32,19 +32,16 @@ public final class ManagedSlices {
     /** From now on calls for each Service of which a slice changes. */
     public void onChange(Consumer<ObjectKey> wake) {
         cache.addHandler(
-                Handlers.bothStates(
-                        slice -> {
-                            var metadata = slice.getMetadata();
-                            if (isManaged(slice)
-                                    && metadata.getLabels()
-                                            .containsKey(ClusterCaches.SERVICE_LABEL)) {
-                                wake.accept(
-                                        new ObjectKey(
-                                                metadata.getNamespace(),
-                                                metadata.getLabels()
-                                                        .get(ClusterCaches.SERVICE_LABEL)));
-                            }
-                        }));
+                Handlers.bothStates(slice -> {
+                    var metadata = slice.getMetadata();
+                    if (isManaged(slice)
+                            && metadata.getLabels().containsKey(ClusterCaches.SERVICE_LABEL)) {
+                        wake.accept(
+                                new ObjectKey(
+                                        metadata.getNamespace(),
+                                        metadata.getLabels().get(ClusterCaches.SERVICE_LABEL)));
+                    }
+                }));
     }
 
     /** Whether the cache shows all that was written for a Service. */

@@ -81,19 +81,13 @@ public final class ServicePods {
             return Optional.of(number == 0 ? port.getPort() : number);
         }
         return containers(pod)
-                .flatMap(
-                        container ->
-                                container.getPorts() == null
-                                        ? Stream.<ContainerPort>empty()
-                                        : container.getPorts().stream())
+                .flatMap(container ->
+                        container.getPorts() == null
+                                ? Stream.<ContainerPort>empty()
+                                : container.getPorts().stream())
                 .filter(one -> name.equals(one.getName()))
-                .filter(
-                        one ->
-                                protocol(port)
-                                        .equals(
-                                                one.getProtocol() == null
-                                                        ? TCP
-                                                        : one.getProtocol()))
+                .filter(one ->
+                        protocol(port).equals(one.getProtocol() == null ? TCP : one.getProtocol()))
                 .map(ContainerPort::getContainerPort)
                 .findFirst();
     }

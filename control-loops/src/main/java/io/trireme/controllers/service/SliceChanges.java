@@ -75,15 +75,14 @@ public record SliceChanges(
     private static List<EndpointSlice> annotated(
             List<EndpointSlice> slices, Optional<Instant> time) {
         return slices.stream()
-                .map(
-                        slice ->
-                                new EndpointSliceBuilder(slice)
-                                        .editMetadata()
-                                        .withAnnotations(
-                                                TriggerTime.annotate(
-                                                        slice.getMetadata().getAnnotations(), time))
-                                        .endMetadata()
-                                        .build())
+                .map(slice ->
+                        new EndpointSliceBuilder(slice)
+                                .editMetadata()
+                                .withAnnotations(
+                                        TriggerTime.annotate(
+                                                slice.getMetadata().getAnnotations(), time))
+                                .endMetadata()
+                                .build())
                 .toList();
     }
 }

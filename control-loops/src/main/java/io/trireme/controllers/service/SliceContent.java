@@ -59,14 +59,13 @@ public record SliceContent(
     /** Equal for equal ports, whatever their order and however their absent values are written. */
     public static List<String> portsKey(List<EndpointPort> ports) {
         return ports.stream()
-                .map(
-                        port ->
-                                "%s %s %s %s"
-                                        .formatted(
-                                                port.getName() == null ? "" : port.getName(),
-                                                port.getProtocol(),
-                                                port.getPort(),
-                                                port.getAppProtocol()))
+                .map(port ->
+                        "%s %s %s %s"
+                                .formatted(
+                                        port.getName() == null ? "" : port.getName(),
+                                        port.getProtocol(),
+                                        port.getPort(),
+                                        port.getAppProtocol()))
                 .sorted()
                 .toList();
     }

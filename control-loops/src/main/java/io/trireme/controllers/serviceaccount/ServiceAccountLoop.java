@@ -38,12 +38,11 @@ public final class ServiceAccountLoop {
                         Handlers.each(namespace -> queue.add(namespace.getMetadata().getName())));
         caches.serviceAccounts()
                 .addHandler(
-                        Handlers.deleted(
-                                account -> {
-                                    if (account.getMetadata().getName().equals(DEFAULT)) {
-                                        queue.add(account.getMetadata().getNamespace());
-                                    }
-                                }));
+                        Handlers.deleted(account -> {
+                            if (account.getMetadata().getName().equals(DEFAULT)) {
+                                queue.add(account.getMetadata().getNamespace());
+                            }
+                        }));
         return new QueueLoop<>(
                 NAME,
                 NAME,

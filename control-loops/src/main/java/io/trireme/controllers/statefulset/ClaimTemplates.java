@@ -90,12 +90,9 @@ final class ClaimTemplates {
             }
         }
         return templates(set).stream()
-                .allMatch(
-                        template ->
-                                name(set, template, ordinal)
-                                        .equals(
-                                                claimByVolume.get(
-                                                        template.getMetadata().getName())));
+                .allMatch(template ->
+                        name(set, template, ordinal)
+                                .equals(claimByVolume.get(template.getMetadata().getName())));
     }
 
     /**

@@ -82,11 +82,10 @@ public final class DeviceTaintEvictionLoop {
         slices.addHandler(
                 Handlers.each(slice -> claims.byIndex(BY_POOL, slice.poolId()).forEach(wake)));
         pods.addHandler(
-                Handlers.each(
-                        pod -> {
-                            PodResourceClaims.all(pod).forEach(queue::add);
-                            PodResourceClaims.findExtended(pod).ifPresent(queue::add);
-                        }));
+                Handlers.each(pod -> {
+                    PodResourceClaims.all(pod).forEach(queue::add);
+                    PodResourceClaims.findExtended(pod).ifPresent(queue::add);
+                }));
     }
 
     private Optional<Duration> reconcile(

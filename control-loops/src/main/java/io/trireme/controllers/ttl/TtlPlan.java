@@ -44,9 +44,8 @@ final class TtlPlan {
     /** Whether one node more or less than this makes other values fit. */
     static boolean isStep(int nodes) {
         return STEPS.stream()
-                .anyMatch(
-                        step ->
-                                Math.abs(nodes - step.nodesMin()) <= 1
-                                        || Math.abs((long) nodes - step.nodesMax()) <= 1);
+                .anyMatch(step ->
+                        Math.abs(nodes - step.nodesMin()) <= 1
+                                || Math.abs((long) nodes - step.nodesMax()) <= 1);
     }
 }

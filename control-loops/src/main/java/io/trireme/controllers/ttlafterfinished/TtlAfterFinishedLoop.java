@@ -37,12 +37,11 @@ public final class TtlAfterFinishedLoop {
         WorkQueue<ObjectKey> queue = QueueLoop.queue(NAME, metrics);
         caches.jobs()
                 .addHandler(
-                        Handlers.each(
-                                job -> {
-                                    if (job.getSpec().getTtlSecondsAfterFinished() != null) {
-                                        queue.add(ObjectKey.of(job));
-                                    }
-                                }));
+                        Handlers.each(job -> {
+                            if (job.getSpec().getTtlSecondsAfterFinished() != null) {
+                                queue.add(ObjectKey.of(job));
+                            }
+                        }));
         return QueueLoop.of(
                 NAME,
                 workers,

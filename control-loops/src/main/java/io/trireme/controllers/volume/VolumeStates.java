@@ -86,10 +86,9 @@ public final class VolumeStates {
     public static boolean isFor(PersistentVolume volume, PersistentVolumeClaim claim) {
         return claimOf(volume)
                 .filter(reference -> key(reference).equals(ObjectKey.of(claim)))
-                .filter(
-                        reference ->
-                                orEmpty(reference.getUid()).isEmpty()
-                                        || reference.getUid().equals(claim.getMetadata().getUid()))
+                .filter(reference ->
+                        orEmpty(reference.getUid()).isEmpty()
+                                || reference.getUid().equals(claim.getMetadata().getUid()))
                 .isPresent();
     }
 

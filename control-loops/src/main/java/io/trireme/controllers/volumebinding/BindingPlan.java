@@ -110,11 +110,10 @@ final class BindingPlan {
             PersistentVolumeClaim claim, String provisioner) {
         boolean known =
                 PROVISIONER.stream()
-                        .allMatch(
-                                name ->
-                                        VolumeStates.annotation(claim, name)
-                                                .filter(provisioner::equals)
-                                                .isPresent());
+                        .allMatch(name ->
+                                VolumeStates.annotation(claim, name)
+                                        .filter(provisioner::equals)
+                                        .isPresent());
         if (known) {
             return Optional.empty();
         }

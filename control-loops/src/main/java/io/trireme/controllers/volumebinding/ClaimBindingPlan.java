@@ -131,15 +131,14 @@ record ClaimBindingPlan(
                             "volume \"" + name + "\" already bound to a different claim."));
         }
         return VolumeMatchPlan.mismatch(volume, claim)
-                .map(
-                        why ->
-                                waiting(
-                                        Notice.warning(
-                                                "VolumeMismatch",
-                                                "Cannot bind to requested volume \""
-                                                        + name
-                                                        + "\": "
-                                                        + why)))
+                .map(why ->
+                        waiting(
+                                Notice.warning(
+                                        "VolumeMismatch",
+                                        "Cannot bind to requested volume \""
+                                                + name
+                                                + "\": "
+                                                + why)))
                 .orElseGet(() -> new ClaimStep.Bind(volume));
     }
 
@@ -186,10 +185,9 @@ record ClaimBindingPlan(
         return classes.stream()
                 .filter(VolumeStates::isDefault)
                 .min(
-                        Comparator.comparing(
-                                        (StorageClass one) ->
-                                                VolumeStates.orEmpty(
-                                                        one.getMetadata().getCreationTimestamp()))
+                        Comparator.comparing((StorageClass one) ->
+                                        VolumeStates.orEmpty(
+                                                one.getMetadata().getCreationTimestamp()))
                                 .reversed()
                                 .thenComparing(one -> one.getMetadata().getName()));
     }

@@ -66,20 +66,18 @@ public final class VolumeBindingLoop {
         var caches = VolumeCaches.of(shared, informers);
         caches.claims()
                 .addHandler(
-                        Handlers.each(
-                                claim -> {
-                                    queue.add(Key.Claim.of(claim));
-                                    caches.index()
-                                            .madeFor(ObjectKey.of(claim))
-                                            .forEach(volume -> queue.add(Key.Volume.of(volume)));
-                                }));
+                        Handlers.each(claim -> {
+                            queue.add(Key.Claim.of(claim));
+                            caches.index()
+                                    .madeFor(ObjectKey.of(claim))
+                                    .forEach(volume -> queue.add(Key.Volume.of(volume)));
+                        }));
         caches.volumes()
                 .addHandler(
-                        Handlers.each(
-                                volume -> {
-                                    queue.add(Key.Volume.of(volume));
-                                    wakeClaims(caches, queue, volume);
-                                }));
+                        Handlers.each(volume -> {
+                            queue.add(Key.Volume.of(volume));
+                            wakeClaims(caches, queue, volume);
+                        }));
         caches.classes()
                 .addHandler(
                         Handlers.of(

@@ -57,11 +57,10 @@ public final class ClaimProtectionLoop {
         claims.addHandler(Handlers.each(claim -> wake(queue, claim)));
         caches.pods()
                 .addHandler(
-                        Handlers.bothStates(
-                                pod ->
-                                        PodClaims.of(pod).stream()
-                                                .flatMap(key -> claims.find(key).stream())
-                                                .forEach(claim -> wake(queue, claim))));
+                        Handlers.bothStates(pod ->
+                                PodClaims.of(pod).stream()
+                                        .flatMap(key -> claims.find(key).stream())
+                                        .forEach(claim -> wake(queue, claim))));
         return new QueueLoop<>(
                 NAME,
                 NAME,

@@ -48,10 +48,9 @@ public final class DeletionRanking {
         Map<Instant, String> uidByReadyTime = new HashMap<>();
         for (Pod pod : active) {
             PodStates.readySince(pod)
-                    .ifPresent(
-                            since ->
-                                    uidByReadyTime.merge(
-                                            since, uid(pod), BinaryOperator.minBy(naturalOrder())));
+                    .ifPresent(since ->
+                            uidByReadyTime.merge(
+                                    since, uid(pod), BinaryOperator.minBy(naturalOrder())));
         }
         return active.stream().sorted(order(podsByNode, uidByReadyTime, now)).limit(count).toList();
     }

@@ -70,13 +70,12 @@ public final class PodTemplateHash {
         if (node.isObject()) {
             Map<String, Object> fields = new TreeMap<>();
             node.properties()
-                    .forEach(
-                            field -> {
-                                Object value = sorted(field.getValue());
-                                if (!isEmpty(field.getValue())) {
-                                    fields.put(field.getKey(), value);
-                                }
-                            });
+                    .forEach(field -> {
+                        Object value = sorted(field.getValue());
+                        if (!isEmpty(field.getValue())) {
+                            fields.put(field.getKey(), value);
+                        }
+                    });
             return fields;
         }
         if (node.isArray()) {

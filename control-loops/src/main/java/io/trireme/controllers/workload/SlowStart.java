@@ -79,14 +79,13 @@ public final class SlowStart {
             for (Callable<T> call : batch) {
                 slots.acquire();
                 running.add(
-                        threads.submit(
-                                () -> {
-                                    try {
-                                        return call.call();
-                                    } finally {
-                                        slots.release();
-                                    }
-                                }));
+                        threads.submit(() -> {
+                            try {
+                                return call.call();
+                            } finally {
+                                slots.release();
+                            }
+                        }));
             }
             for (Future<T> future : running) {
                 collect(future::get, results, failures);

@@ -105,13 +105,10 @@ final class ExtenderReader {
         Duration timeout =
                 Durations.parse(text)
                         .filter(one -> !one.isNegative())
-                        .orElseThrow(
-                                () ->
-                                        extender.invalid(
-                                                "httpTimeout",
-                                                "must be a duration such as 5s, not \""
-                                                        + text
-                                                        + '"'));
+                        .orElseThrow(() ->
+                                extender.invalid(
+                                        "httpTimeout",
+                                        "must be a duration such as 5s, not \"" + text + '"'));
         return timeout.isZero() ? TIMEOUT_DEFAULT : timeout;
     }
 

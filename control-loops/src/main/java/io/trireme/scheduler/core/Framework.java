@@ -60,13 +60,12 @@ final class Framework implements QueuePlugins {
                         registry,
                         new ProfileHandle(profile.schedulerName(), shared, this::filters));
         plugins.byName()
-                .forEach(
-                        (name, plugin) -> {
-                            hints.put(name, plugin.queueingHints());
-                            if (plugin instanceof Plugin.Indexing index) {
-                                shared.cache().addIndex(index);
-                            }
-                        });
+                .forEach((name, plugin) -> {
+                    hints.put(name, plugin.queueingHints());
+                    if (plugin instanceof Plugin.Indexing index) {
+                        shared.cache().addIndex(index);
+                    }
+                });
         filters = new Filters(plugins, shared.nominations());
         scorers = new Scorers(plugins, shared.cache());
         preEnqueues = plugins.at(ExtensionPoint.PRE_ENQUEUE, Plugin.PreEnqueue.class);

@@ -76,16 +76,15 @@ final class NodeLossSimulation {
                         .toList();
         Map<ObjectKey, Result> results = simulate(pods);
         return pods.stream()
-                .map(
-                        pod -> {
-                            Result result = results.get(pod.key());
-                            return new DisplacedPod(
-                                    pod.pod(),
-                                    result.fate(),
-                                    result.nodeName(),
-                                    result.reason(),
-                                    withPeers.contains(controllerUid(pod)));
-                        })
+                .map(pod -> {
+                    Result result = results.get(pod.key());
+                    return new DisplacedPod(
+                            pod.pod(),
+                            result.fate(),
+                            result.nodeName(),
+                            result.reason(),
+                            withPeers.contains(controllerUid(pod)));
+                })
                 .toList();
     }
 

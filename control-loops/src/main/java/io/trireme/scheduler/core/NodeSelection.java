@@ -63,16 +63,10 @@ final class NodeSelection {
         List<NodeInfo> candidates =
                 prefiltered
                         .nodeNames()
-                        .map(
-                                names ->
-                                        names.stream()
-                                                .flatMap(
-                                                        name ->
-                                                                shared
-                                                                        .cache()
-                                                                        .findNode(name)
-                                                                        .stream())
-                                                .toList())
+                        .map(names ->
+                                names.stream()
+                                        .flatMap(name -> shared.cache().findNode(name).stream())
+                                        .toList())
                         .orElse(all);
         // Preemption has made room on the nominated node, so it is tried first.
         Optional<NodeInfo> nominated =

@@ -142,11 +142,10 @@ public final class SchedulerCore {
 
     private void leaveQueue(ObjectKey key, String boundTo) {
         queue.remove(key)
-                .ifPresent(
-                        pod -> {
-                            nominations.set(pod, "");
-                            environment.leftQueue(key);
-                        });
+                .ifPresent(pod -> {
+                    nominations.set(pod, "");
+                    environment.leftQueue(key);
+                });
         Assumption assumption = assumed.remove(key);
         if (assumption != null) {
             assumption.observe(

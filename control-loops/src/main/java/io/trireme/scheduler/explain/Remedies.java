@@ -79,20 +79,18 @@ final class Remedies {
             return List.of("see the pod's FailedResourceClaimCreation Events");
         }
         return PodResourceClaims.all(pod.pod()).stream()
-                .map(
-                        key ->
-                                "kubectl describe resourceclaim %s -n %s"
-                                        .formatted(key.name(), key.namespace()))
+                .map(key ->
+                        "kubectl describe resourceclaim %s -n %s"
+                                .formatted(key.name(), key.namespace()))
                 .toList();
     }
 
     /** The fraction of the pod's CPU and memory that the node lacks, for ranking nodes. */
     double shortfall(NodeInfo node) {
         return Stream.of(Amounts.CPU, Amounts.MEMORY)
-                .mapToDouble(
-                        name ->
-                                (double) Math.max(0, missing(name, node))
-                                        / Math.max(1, pod.requests().amount(name)))
+                .mapToDouble(name ->
+                        (double) Math.max(0, missing(name, node))
+                                / Math.max(1, pod.requests().amount(name)))
                 .sum();
     }
 
@@ -145,20 +143,18 @@ final class Remedies {
 
     private List<String> taints(NodeInfo node) {
         return node.taints().stream()
-                .filter(
-                        taint ->
-                                List.of(Tolerations.NO_SCHEDULE, Tolerations.NO_EXECUTE)
-                                        .contains(taint.getEffect()))
+                .filter(taint ->
+                        List.of(Tolerations.NO_SCHEDULE, Tolerations.NO_EXECUTE)
+                                .contains(taint.getEffect()))
                 .filter(taint -> !Tolerations.tolerate(pod.pod(), taint))
-                .map(
-                        taint ->
-                                "tolerate the taint "
-                                        + taint.getKey()
-                                        + (requireNonNullElse(taint.getValue(), "").isEmpty()
-                                                ? ""
-                                                : "=" + taint.getValue())
-                                        + ":"
-                                        + taint.getEffect())
+                .map(taint ->
+                        "tolerate the taint "
+                                + taint.getKey()
+                                + (requireNonNullElse(taint.getValue(), "").isEmpty()
+                                        ? ""
+                                        : "=" + taint.getValue())
+                                + ":"
+                                + taint.getEffect())
                 .toList();
     }
 
@@ -166,23 +162,20 @@ final class Remedies {
     private List<String> labels(NodeInfo node) {
         var remedies = new ArrayList<String>();
         new TreeMap<>(orEmpty(pod.spec().getNodeSelector()))
-                .forEach(
-                        (key, value) -> {
-                            if (!value.equals(node.labels().get(key))) {
-                                remedies.add(
-                                        label(
-                                                new NodeSelectorRequirement(
-                                                        key, "In", List.of(value)),
-                                                node));
-                            }
-                        });
+                .forEach((key, value) -> {
+                    if (!value.equals(node.labels().get(key))) {
+                        remedies.add(
+                                label(
+                                        new NodeSelectorRequirement(key, "In", List.of(value)),
+                                        node));
+                    }
+                });
         NodeSelectors.affinity(pod.spec())
                 .map(NodeAffinity::getRequiredDuringSchedulingIgnoredDuringExecution)
-                .flatMap(
-                        required ->
-                                required.getNodeSelectorTerms().stream()
-                                        .map(term -> unmet(term, node))
-                                        .min(Comparator.comparingInt(List::size)))
+                .flatMap(required ->
+                        required.getNodeSelectorTerms().stream()
+                                .map(term -> unmet(term, node))
+                                .min(Comparator.comparingInt(List::size)))
                 .ifPresent(remedies::addAll);
         return remedies;
     }
@@ -190,26 +183,21 @@ final class Remedies {
     private static List<String> unmet(NodeSelectorTerm term, NodeInfo node) {
         var expressions =
                 orEmpty(term.getMatchExpressions()).stream()
-                        .filter(
-                                one ->
-                                        !NodeSelectors.matches(
-                                                new NodeSelectorTerm(List.of(one), List.of()),
-                                                node.node()))
+                        .filter(one ->
+                                !NodeSelectors.matches(
+                                        new NodeSelectorTerm(List.of(one), List.of()), node.node()))
                         .map(one -> label(one, node));
         var fields =
                 orEmpty(term.getMatchFields()).stream()
-                        .filter(
-                                one ->
-                                        !NodeSelectors.matches(
-                                                new NodeSelectorTerm(List.of(), List.of(one)),
-                                                node.node()))
-                        .map(
-                                one ->
-                                        "the pod's node affinity requires "
-                                                + SelectorText.of(
-                                                        one.getKey(),
-                                                        one.getOperator(),
-                                                        orEmpty(one.getValues())));
+                        .filter(one ->
+                                !NodeSelectors.matches(
+                                        new NodeSelectorTerm(List.of(), List.of(one)), node.node()))
+                        .map(one ->
+                                "the pod's node affinity requires "
+                                        + SelectorText.of(
+                                                one.getKey(),
+                                                one.getOperator(),
+                                                orEmpty(one.getValues())));
         return Stream.concat(expressions, fields).toList();
     }
 
@@ -229,14 +217,10 @@ final class Remedies {
             node.pods().stream()
                     .filter(other -> other.hostPorts().stream().anyMatch(port::conflictsWith))
                     .findFirst()
-                    .ifPresent(
-                            other ->
-                                    remedies.add(
-                                            "free the host port %d/%s, which pod %s uses"
-                                                    .formatted(
-                                                            port.port(),
-                                                            port.protocol(),
-                                                            other.key())));
+                    .ifPresent(other ->
+                            remedies.add(
+                                    "free the host port %d/%s, which pod %s uses"
+                                            .formatted(port.port(), port.protocol(), other.key())));
         }
         return remedies;
     }

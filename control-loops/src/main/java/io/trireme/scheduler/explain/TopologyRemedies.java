@@ -65,39 +65,34 @@ final class TopologyRemedies {
                     result -> result.node().pods().forEach(other -> scan(other, result.node())));
         }
         var remedies = new ArrayList<String>();
-        companions.forEach(
-                (term, values) -> {
-                    String value = node.labels().get(term.topologyKey());
-                    if (value == null) {
-                        remedies.add("needs the node label " + term.topologyKey());
-                    } else if (!values.contains(value)) {
-                        remedies.add(
-                                "needs a pod with %s in %s=%s"
-                                        .formatted(
-                                                SelectorText.of(term.selector()),
-                                                term.topologyKey(),
-                                                value));
-                    }
-                });
-        conflicts.forEach(
-                (key, byValue) -> {
-                    String value = node.labels().get(key);
-                    if (byValue.containsKey(value)) {
-                        remedies.add(
-                                "move pod %s out of %s=%s"
-                                        .formatted(byValue.get(value), key, value));
-                    }
-                });
+        companions.forEach((term, values) -> {
+            String value = node.labels().get(term.topologyKey());
+            if (value == null) {
+                remedies.add("needs the node label " + term.topologyKey());
+            } else if (!values.contains(value)) {
+                remedies.add(
+                        "needs a pod with %s in %s=%s"
+                                .formatted(
+                                        SelectorText.of(term.selector()),
+                                        term.topologyKey(),
+                                        value));
+            }
+        });
+        conflicts.forEach((key, byValue) -> {
+            String value = node.labels().get(key);
+            if (byValue.containsKey(value)) {
+                remedies.add("move pod %s out of %s=%s".formatted(byValue.get(value), key, value));
+            }
+        });
         return remedies;
     }
 
     private void scan(PodInfo other, NodeInfo node) {
-        companions.forEach(
-                (term, values) -> {
-                    if (matches(term, other)) {
-                        values.add(node.labels().get(term.topologyKey()));
-                    }
-                });
+        companions.forEach((term, values) -> {
+            if (matches(term, other)) {
+                values.add(node.labels().get(term.topologyKey()));
+            }
+        });
         Stream.concat(
                         terms(pod, AffinityTerm.Kind.REQUIRED_ANTI_AFFINITY)
                                 .filter(term -> matches(term, other)),
@@ -105,12 +100,10 @@ final class TopologyRemedies {
                                 .filter(term -> matches(term, pod)))
                 .map(AffinityTerm::topologyKey)
                 .filter(node.labels()::containsKey)
-                .forEach(
-                        key ->
-                                conflicts
-                                        .computeIfAbsent(key, _ -> new HashMap<>())
-                                        .putIfAbsent(
-                                                node.labels().get(key), other.key().toString()));
+                .forEach(key ->
+                        conflicts
+                                .computeIfAbsent(key, _ -> new HashMap<>())
+                                .putIfAbsent(node.labels().get(key), other.key().toString()));
     }
 
     private static Stream<AffinityTerm> terms(PodInfo owner, AffinityTerm.Kind kind) {
@@ -178,11 +171,10 @@ final class TopologyRemedies {
             if (isEligible(constraint, node)) {
                 long matching =
                         node.pods().stream()
-                                .filter(
-                                        other ->
-                                                other.namespace().equals(pod.namespace())
-                                                        && !other.terminating()
-                                                        && selector.matches(other.labels()))
+                                .filter(other ->
+                                        other.namespace().equals(pod.namespace())
+                                                && !other.terminating()
+                                                && selector.matches(other.labels()))
                                 .count();
                 counts.merge(node.labels().get(constraint.getTopologyKey()), matching, Long::sum);
             }

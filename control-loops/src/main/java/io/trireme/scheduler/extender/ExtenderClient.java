@@ -88,10 +88,8 @@ final class ExtenderClient {
     /** Go matches field names in any case, and extenders rely on it. */
     static JsonNode field(JsonNode object, String name) {
         return object.propertyStream()
-                .filter(
-                        property ->
-                                property.getKey().equalsIgnoreCase(name)
-                                        && !property.getValue().isNull())
+                .filter(property ->
+                        property.getKey().equalsIgnoreCase(name) && !property.getValue().isNull())
                 .map(Map.Entry::getValue)
                 .findFirst()
                 .orElse(MissingNode.getInstance());

@@ -61,15 +61,13 @@ public record ExtenderTls(
             return cas;
         }
         // The JDK's HTTP client can only check a certificate against the host of the URL.
-        return SslContexts.checking(
-                (chain, type) -> {
-                    cas.checkServerTrusted(chain, type);
-                    Collection<List<?>> names = chain[0].getSubjectAlternativeNames();
-                    if (names == null || names.stream().noneMatch(this::isServerName)) {
-                        throw new CertificateException(
-                                "the certificate is not valid for " + serverName);
-                    }
-                });
+        return SslContexts.checking((chain, type) -> {
+            cas.checkServerTrusted(chain, type);
+            Collection<List<?>> names = chain[0].getSubjectAlternativeNames();
+            if (names == null || names.stream().noneMatch(this::isServerName)) {
+                throw new CertificateException("the certificate is not valid for " + serverName);
+            }
+        });
     }
 
     private boolean isServerName(List<?> alternativeName) {

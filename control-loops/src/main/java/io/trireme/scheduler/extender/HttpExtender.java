@@ -57,11 +57,10 @@ public final class HttpExtender implements Extender {
                                 orEmpty(pod.getSpec().getInitContainers()).stream())
                         .map(Container::getResources)
                         .filter(Objects::nonNull)
-                        .flatMap(
-                                resources ->
-                                        Stream.of(
-                                                orEmpty(resources.getRequests()),
-                                                orEmpty(resources.getLimits())))
+                        .flatMap(resources ->
+                                Stream.of(
+                                        orEmpty(resources.getRequests()),
+                                        orEmpty(resources.getLimits())))
                         .flatMap(amounts -> amounts.keySet().stream())
                         .anyMatch(config.managedResources()::contains);
     }
@@ -91,18 +90,14 @@ public final class HttpExtender implements Extender {
         var rejected = new TreeMap<String, Status>();
         field(result, "FailedNodes")
                 .properties()
-                .forEach(
-                        node ->
-                                rejected.put(
-                                        node.getKey(),
-                                        Status.unschedulable(node.getValue().asString(""))));
+                .forEach(node ->
+                        rejected.put(
+                                node.getKey(), Status.unschedulable(node.getValue().asString(""))));
         field(result, "FailedAndUnresolvableNodes")
                 .properties()
-                .forEach(
-                        node ->
-                                rejected.put(
-                                        node.getKey(),
-                                        Status.unresolvable(node.getValue().asString(""))));
+                .forEach(node ->
+                        rejected.put(
+                                node.getKey(), Status.unresolvable(node.getValue().asString(""))));
         rejected.keySet().removeIf(name -> !offered.contains(name) || feasible.contains(name));
         return new FilterResult(feasible, rejected);
     }
@@ -156,16 +151,12 @@ public final class HttpExtender implements Extender {
             return candidates;
         }
         var offered = new TreeMap<String, Object>();
-        candidates.forEach(
-                (node, victims) ->
-                        offered.put(
-                                node,
-                                Map.of(
-                                        "Pods",
-                                                victims.pods().stream()
-                                                        .map(this::victimArgument)
-                                                        .toList(),
-                                        "NumPDBViolations", victims.pdbViolations())));
+        candidates.forEach((node, victims) ->
+                offered.put(
+                        node,
+                        Map.of(
+                                "Pods", victims.pods().stream().map(this::victimArgument).toList(),
+                                "NumPDBViolations", victims.pdbViolations())));
         String form = config.nodeCacheCapable() ? "NodeNameToMetaVictims" : "NodeNameToVictims";
         JsonNode result = client.call(verb, Map.of("Pod", pod, form, offered));
         var accepted = new TreeMap<String, Victims>();
@@ -179,10 +170,8 @@ public final class HttpExtender implements Extender {
             var pods =
                     field(node.getValue(), "Pods")
                             .valueStream()
-                            .map(
-                                    victim ->
-                                            requireVictim(
-                                                    candidate, field(victim, "UID").asString("")))
+                            .map(victim ->
+                                    requireVictim(candidate, field(victim, "UID").asString("")))
                             .toList();
             accepted.put(
                     node.getKey(),
@@ -199,12 +188,11 @@ public final class HttpExtender implements Extender {
         return candidate.pods().stream()
                 .filter(victim -> victim.uid().equals(uid))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                client.failure(
-                                        config.verbs().preempt(),
-                                        "it names the victim with uid \""
-                                                + uid
-                                                + "\", which was not offered"));
+                .orElseThrow(() ->
+                        client.failure(
+                                config.verbs().preempt(),
+                                "it names the victim with uid \""
+                                        + uid
+                                        + "\", which was not offered"));
     }
 }

@@ -104,11 +104,10 @@ final class ResizedPods {
 
     private static void raise(Map<String, Quantity> requests, Map<String, Quantity> others) {
         orEmpty(others)
-                .forEach(
-                        (name, amount) ->
-                                requests.merge(
-                                        name,
-                                        amount,
-                                        (one, other) -> one.compareTo(other) >= 0 ? one : other));
+                .forEach((name, amount) ->
+                        requests.merge(
+                                name,
+                                amount,
+                                (one, other) -> one.compareTo(other) >= 0 ? one : other));
     }
 }

@@ -22,12 +22,11 @@ public record Resources(
     public static Resources of(Amounts amounts) {
         var scalars = new TreeMap<String, Long>();
         amounts.byName()
-                .forEach(
-                        (name, amount) -> {
-                            if (amount > 0 && isScalar(name)) {
-                                scalars.put(name, amount);
-                            }
-                        });
+                .forEach((name, amount) -> {
+                    if (amount > 0 && isScalar(name)) {
+                        scalars.put(name, amount);
+                    }
+                });
         return new Resources(
                 Math.max(0, amounts.amount(Amounts.CPU)),
                 Math.max(0, amounts.amount(Amounts.MEMORY)),

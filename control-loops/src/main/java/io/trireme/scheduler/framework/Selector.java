@@ -52,13 +52,10 @@ public record Selector(List<Requirement> requirements) {
     public static Selector of(Map<String, String> labels) {
         var all = new ArrayList<Requirement>();
         new TreeMap<>(labels)
-                .forEach(
-                        (key, value) ->
-                                all.add(
-                                        new Requirement(
-                                                key,
-                                                "In",
-                                                List.of(requireNonNullElse(value, "")))));
+                .forEach((key, value) ->
+                        all.add(
+                                new Requirement(
+                                        key, "In", List.of(requireNonNullElse(value, "")))));
         return new Selector(List.copyOf(all));
     }
 

@@ -68,16 +68,13 @@ final class ParkedPods {
                     .filter(pod -> pod.place == QueuedPod.Place.UNSCHEDULABLE)
                     .forEach(helped::add);
         }
-        byRejector.forEach(
-                (rejector, pods) -> {
-                    for (QueueingHint<?> hint : rejector.profile.queueingHints(rejector.plugin)) {
-                        if (hint.covers(event)) {
-                            pods.stream()
-                                    .filter(pod -> requeues(hint, pod, event))
-                                    .forEach(helped::add);
-                        }
-                    }
-                });
+        byRejector.forEach((rejector, pods) -> {
+            for (QueueingHint<?> hint : rejector.profile.queueingHints(rejector.plugin)) {
+                if (hint.covers(event)) {
+                    pods.stream().filter(pod -> requeues(hint, pod, event)).forEach(helped::add);
+                }
+            }
+        });
         return helped;
     }
 

@@ -37,17 +37,15 @@ public final class PodsByLabels {
     /** The selected pods, in no particular order. */
     public Collection<PodInfo> select(Predicate<String> namespace, Selector selector) {
         var selected = new ArrayList<PodInfo>();
-        namespaces.forEach(
-                (name, groups) -> {
-                    if (namespace.test(name)) {
-                        groups.forEach(
-                                (labels, pods) -> {
-                                    if (selector.matches(labels)) {
-                                        selected.addAll(pods.values());
-                                    }
-                                });
+        namespaces.forEach((name, groups) -> {
+            if (namespace.test(name)) {
+                groups.forEach((labels, pods) -> {
+                    if (selector.matches(labels)) {
+                        selected.addAll(pods.values());
                     }
                 });
+            }
+        });
         return selected;
     }
 }

@@ -27,11 +27,9 @@ class TokenSecretPlanTest {
     void secretGetsWhatItLacks(String name, String before, String after) {
         var secret = new SecretBuilder(tokenSecret("t", "robot"));
         Words.pairs(before)
-                .forEach(
-                        (field, text) ->
-                                secret.addToData(
-                                        field,
-                                        Base64.getEncoder().encodeToString(text.getBytes(UTF_8))));
+                .forEach((field, text) ->
+                        secret.addToData(
+                                field, Base64.getEncoder().encodeToString(text.getBytes(UTF_8))));
 
         Optional<Secret> filled = plan(secret.build());
 

@@ -30,7 +30,8 @@ class TypeCheckPlanTest {
                                       {"resource":"pods","responseKind":{"kind":"Pod"}}]}]},
                                     {"metadata":{"name":"apps"},"versions":[{"version":"v1","resources":[
                                       {"resource":"deployments","responseKind":{"kind":"Deployment"}},
-                                      {"resource":"replicasets","responseKind":{"kind":"ReplicaSet"}}]}]}]}""")));
+                                      {"resource":"replicasets","responseKind":{"kind":"ReplicaSet"}}]}]}]}\
+                                    """)));
 
     private static ObjectNode object(String json) {
         return (ObjectNode) Json.parse(json.getBytes(UTF_8));
@@ -56,7 +57,8 @@ class TypeCheckPlanTest {
                 object(
                         """
                         {"spec":{"matchConstraints":{"resourceRules":[
-                        {"apiGroups":[%s],"apiVersions":[%s],"resources":[%s]}]}}}"""
+                        {"apiGroups":[%s],"apiVersions":[%s],"resources":[%s]}]}}}\
+                        """
                                 .formatted(groups, versions, resources));
 
         assertEquals(
@@ -75,7 +77,8 @@ class TypeCheckPlanTest {
                         """
                         {"spec":{"validations":[{"expression":"object.replicas > 1"},
                         {"expression":"object.spec.replicas == 'x'"},
-                        {"expression":"object.spec.replicas > 1"}]}}""");
+                        {"expression":"object.spec.replicas > 1"}]}}\
+                        """);
 
         assertEquals(
                 List.of(
@@ -104,7 +107,8 @@ class TypeCheckPlanTest {
                         """
                         {"spec":{"variables":[{"name":"n","expression":"object.spec.replicas"}],
                         "validations":[{"expression":"variables.n > 1","messageExpression":
-                        "string(object.spec.paused)"}]}}""");
+                        "string(object.spec.paused)"}]}}\
+                        """);
 
         List<Warning> warnings = warnings(policy, "Deployment", "ReplicaSet");
 

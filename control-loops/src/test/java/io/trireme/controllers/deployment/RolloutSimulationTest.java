@@ -124,13 +124,10 @@ class RolloutSimulationTest {
                                         .endStatus()
                                         .build());
                 case UpdateReplicaSet(ReplicaSet set, var _) ->
-                        sets.replaceAll(
-                                one ->
-                                        one.getMetadata()
-                                                        .getUid()
-                                                        .equals(set.getMetadata().getUid())
-                                                ? set
-                                                : one);
+                        sets.replaceAll(one ->
+                                one.getMetadata().getUid().equals(set.getMetadata().getUid())
+                                        ? set
+                                        : one);
                 case DeleteReplicaSet(ReplicaSet set) -> {
                     assertTrue(!ReplicaSets.active(set));
                     sets.removeIf(

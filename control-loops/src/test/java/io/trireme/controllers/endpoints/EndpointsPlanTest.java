@@ -172,10 +172,9 @@ class EndpointsPlanTest {
 
     private static List<Pod> crowd(int ready, int notReady) {
         return IntStream.range(0, ready + notReady)
-                .mapToObj(
-                        i ->
-                                "p%d 10.1.%d.%d%s"
-                                        .formatted(i, i / 250, i % 250, i < ready ? " ready" : ""))
+                .mapToObj(i ->
+                        "p%d 10.1.%d.%d%s"
+                                .formatted(i, i / 250, i % 250, i < ready ? " ready" : ""))
                 .flatMap(line -> Backends.pods(line).stream())
                 .toList();
     }
@@ -187,25 +186,21 @@ class EndpointsPlanTest {
 
     private static List<String> texts(Endpoints endpoints) {
         return endpoints.getSubsets().stream()
-                .map(
-                        subset ->
-                                subset.getPorts().stream()
-                                                .map(port -> port.getName() + ":" + port.getPort())
-                                                .collect(Collectors.joining(",", "[", "] "))
-                                        + text(subset.getAddresses())
-                                        + " | "
-                                        + text(subset.getNotReadyAddresses()))
+                .map(subset ->
+                        subset.getPorts().stream()
+                                        .map(port -> port.getName() + ":" + port.getPort())
+                                        .collect(Collectors.joining(",", "[", "] "))
+                                + text(subset.getAddresses())
+                                + " | "
+                                + text(subset.getNotReadyAddresses()))
                 .toList();
     }
 
     private static String text(List<EndpointAddress> addresses) {
         return addresses.stream()
-                .map(
-                        one ->
-                                one.getIp()
-                                        + (one.getHostname() == null
-                                                ? ""
-                                                : "(" + one.getHostname() + ")"))
+                .map(one ->
+                        one.getIp()
+                                + (one.getHostname() == null ? "" : "(" + one.getHostname() + ")"))
                 .collect(Collectors.joining(","));
     }
 }

@@ -106,15 +106,11 @@ class ZoneHintsTest {
     private static List<Pod> pods(List<Integer> onEachNode) {
         return IntStream.range(0, onEachNode.size())
                 .boxed()
-                .flatMap(
-                        node ->
-                                IntStream.range(0, onEachNode.get(node))
-                                        .mapToObj(
-                                                i ->
-                                                        "p%d-%d 10.0.%d.%d ready node=n%d"
-                                                                .formatted(
-                                                                        node, i, node, i + 1,
-                                                                        node + 1)))
+                .flatMap(node ->
+                        IntStream.range(0, onEachNode.get(node))
+                                .mapToObj(i ->
+                                        "p%d-%d 10.0.%d.%d ready node=n%d"
+                                                .formatted(node, i, node, i + 1, node + 1)))
                 .flatMap(line -> Backends.pods(line).stream())
                 .toList();
     }

@@ -72,7 +72,8 @@ class HistoryPlanTest {
         assertEquals(
                 """
                 {"spec":{"template":{"$patch":"replace","metadata":{"labels":{"app":"db"}},\
-                "spec":{"containers":[{"image":"img:1","name":"c"}]}}}}""",
+                "spec":{"containers":[{"image":"img:1","name":"c"}]}}}}\
+                """,
                 new String(ObjectCodec.write(first.getData()), UTF_8));
         assertEquals(template("img:1"), TemplateData.template(first));
     }

@@ -27,7 +27,8 @@ class AutoscalerPlanTest {
     private static final String METRIC =
             """
             {"type":"External","external":{"metric":{"name":"queue"},"target":
-            {"type":"AverageValue","averageValue":"1"}}}""";
+            {"type":"AverageValue","averageValue":"1"}}}\
+            """;
 
     private static final String UP =
             "{\"selectPolicy\":\"%s\",\"stabilizationWindowSeconds\":%d,\"policies\":[%s]}";
@@ -107,8 +108,9 @@ class AutoscalerPlanTest {
     void largestUsageScalesUpNotDown() {
         String metric =
                 """
-            {"type":"Resource","resource":{"name":"cpu","target":
-            {"type":"Utilization","averageUtilization":50}}}""";
+                {"type":"Resource","resource":{"name":"cpu","target":
+                {"type":"Utilization","averageUtilization":50}}}\
+                """;
         String pods = Long.MAX_VALUE + "/100 " + Long.MAX_VALUE + "/100";
         var seen = Seen.of(Seen.autoscaler(1, 10, "", metric), 2, pods);
 
@@ -259,7 +261,8 @@ class AutoscalerPlanTest {
                 """
                 {"scaleUp":{"tolerance":"0.5","selectPolicy":"Max","policies":[%s]},
                 "scaleDown":{"tolerance":"0.05","stabilizationWindowSeconds":0,"selectPolicy":"Max",
-                "policies":[%s]}}"""
+                "policies":[%s]}}\
+                """
                         .formatted(PERCENT_50, PERCENT_50);
 
         var plan = plan(Seen.autoscaler(1, 999, behavior, METRIC), current, fresh(1), wanted);

@@ -25,19 +25,23 @@ class MetricPlanTest {
     private static final String UTILIZATION =
             """
             {"type":"Resource","resource":{"name":"cpu","target":
-            {"type":"Utilization","averageUtilization":%s}}}""";
+            {"type":"Utilization","averageUtilization":%s}}}\
+            """;
     private static final String OF_CONTAINER =
             """
             {"type":"ContainerResource","containerResource":{"name":"cpu","container":"side","target":
-            {"type":"Utilization","averageUtilization":50}}}""";
+            {"type":"Utilization","averageUtilization":50}}}\
+            """;
     private static final String OF_PODS =
             """
             {"type":"Pods","pods":{"metric":{"name":"qps"},"target":
-            {"type":"AverageValue","averageValue":"%s"}}}""";
+            {"type":"AverageValue","averageValue":"%s"}}}\
+            """;
     private static final String OF_OBJECT =
             """
             {"type":"Object","object":{"metric":{"name":"hits"},"describedObject":
-            {"apiVersion":"v1","kind":"Service","name":"web"},"target":{"type":"x",%s}}}""";
+            {"apiVersion":"v1","kind":"Service","name":"web"},"target":{"type":"x",%s}}}\
+            """;
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(
@@ -132,7 +136,8 @@ class MetricPlanTest {
         return Seen.metric(
                 """
                 {"type":"External","external":{"metric":{"name":"queue","selector":
-                {"matchLabels":{"q":"a"}}},"target":{"type":"x",%s}}}"""
+                {"matchLabels":{"q":"a"}}},"target":{"type":"x",%s}}}\
+                """
                         .formatted(target));
     }
 

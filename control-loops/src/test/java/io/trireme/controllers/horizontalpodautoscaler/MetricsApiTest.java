@@ -28,14 +28,17 @@ class MetricsApiTest {
             "{\"type\":\"Resource\",\"resource\":{\"name\":\"cpu\"}}";
     private static final String CONTAINER =
             """
-            {"type":"ContainerResource","containerResource":{"name":"cpu","container":"b"}}""";
+            {"type":"ContainerResource","containerResource":{"name":"cpu","container":"b"}}\
+            """;
     private static final String PODS =
             """
-            {"type":"Pods","pods":{"metric":{"name":"qps","selector":{"matchLabels":{"a":"b"}}}}}""";
+            {"type":"Pods","pods":{"metric":{"name":"qps","selector":{"matchLabels":{"a":"b"}}}}}\
+            """;
     private static final String NAMESPACE =
             """
             {"type":"Object","object":{"metric":{"name":"hits"},
-            "describedObject":{"kind":"Namespace","name":"x"}}}""";
+            "describedObject":{"kind":"Namespace","name":"x"}}}\
+            """;
     private static final String EXTERNAL =
             "{\"type\":\"External\",\"external\":{\"metric\":{\"name\":\"queue\"}}}";
 
@@ -119,7 +122,8 @@ class MetricsApiTest {
                                 "window":"1m30s","containers":[{"name":"a","usage":{"cpu":"100m"}},
                                 {"name":"b","usage":{"cpu":"200m"}}]},
                                 {"metadata":{"name":"q"},"timestamp":"2026-01-01T00:00:00Z",
-                                "containers":[{"name":"a","usage":{}},{"name":"b","usage":{"cpu":"1m"}}]}]}"""));
+                                "containers":[{"name":"a","usage":{}},{"name":"b","usage":{"cpu":"1m"}}]}]}\
+                                """));
 
         assertEquals(samples, ((Reading.OfPods) reading).samples().toString());
     }
@@ -141,7 +145,8 @@ class MetricsApiTest {
                         CUSTOM + path,
                         """
                         {"items":[{"describedObject":{"name":"p"},"value":"1500m","windowSeconds":10,
-                        "timestamp":"2026-01-01T00:00:00Z"}]}""");
+                        "timestamp":"2026-01-01T00:00:00Z"}]}\
+                        """);
 
         assertEquals(reading, read(metric(metric), bodies).toString());
     }

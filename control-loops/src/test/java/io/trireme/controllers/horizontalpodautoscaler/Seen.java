@@ -33,7 +33,8 @@ final class Seen {
         String json =
                 """
                 {"metadata":{"name":"hpa","namespace":"shop"},"spec":{"minReplicas":%d,
-                "maxReplicas":%d,"metrics":[%s]%s}}"""
+                "maxReplicas":%d,"metrics":[%s]%s}}\
+                """
                         .formatted(
                                 min,
                                 max,

@@ -132,11 +132,8 @@ final class HaproxyProviderIT {
             client.resource(Service.class).delete("shop", "web", DeleteOptions.DEFAULT);
             eventually().until(() -> api.stored(Service.class).size() == 1);
             eventually()
-                    .untilAsserted(
-                            () ->
-                                    assertThrows(
-                                            ConnectException.class,
-                                            () -> responders("127.29.2.1")));
+                    .untilAsserted(() ->
+                            assertThrows(ConnectException.class, () -> responders("127.29.2.1")));
         }
         assertEquals(
                 builtIn.getMetadata().getFinalizers(),
@@ -237,15 +234,11 @@ final class HaproxyProviderIT {
 
         try (var _ = LoadBalancerController.open(new ApiClient(api), CLASS, provider)) {
             eventually()
-                    .until(
-                            () ->
-                                    api.stored(Event.class).stream()
-                                            .anyMatch(
-                                                    event ->
-                                                            event.getMessage()
-                                                                    .contains(
-                                                                            "master socket "
-                                                                                    + missing)));
+                    .until(() ->
+                            api.stored(Event.class).stream()
+                                    .anyMatch(event ->
+                                            event.getMessage()
+                                                    .contains("master socket " + missing)));
         }
     }
 

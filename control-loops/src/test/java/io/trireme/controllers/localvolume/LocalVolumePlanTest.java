@@ -111,15 +111,14 @@ final class LocalVolumePlanTest {
         var storageClass = ProvisioningPlan.storageClass(true);
 
         assertEquals(Optional.empty(), ProvisioningPlan.findObstacle(placedClaim(), storageClass));
-        changes.forEach(
-                (cause, change) -> {
-                    var claim = placedClaim();
-                    change.accept(claim);
-                    assertTrue(
-                            ProvisioningPlan.findObstacle(claim, storageClass)
-                                    .orElseThrow()
-                                    .contains(cause),
-                            cause);
-                });
+        changes.forEach((cause, change) -> {
+            var claim = placedClaim();
+            change.accept(claim);
+            assertTrue(
+                    ProvisioningPlan.findObstacle(claim, storageClass)
+                            .orElseThrow()
+                            .contains(cause),
+                    cause);
+        });
     }
 }

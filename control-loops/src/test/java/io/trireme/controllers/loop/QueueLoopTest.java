@@ -28,13 +28,12 @@ class QueueLoopTest {
     void objectThatStaysMissingIsAFailureUntilAllIsWell() throws InterruptedException {
         var answers = new ArrayDeque<>(List.of(MISSING, MISSING, MISSING));
         Reconciler<String> loop =
-                QueueLoop.unlessGone(
-                        _ -> {
-                            if (answers.isEmpty()) {
-                                return Optional.empty();
-                            }
-                            throw new ApiClientException(answers.pop());
-                        });
+                QueueLoop.unlessGone(_ -> {
+                    if (answers.isEmpty()) {
+                        return Optional.empty();
+                    }
+                    throw new ApiClientException(answers.pop());
+                });
 
         assertTrue(loop.reconcile("shop/web").isPresent());
         assertThrows(ApiClientException.class, () -> loop.reconcile("shop/web"));

@@ -39,13 +39,8 @@ class SweepTest {
                         "True SomeResourcesRemain Some resources are remaining: configmaps. has 1 resource instances, deployments.apps has 2 resource instances",
                         "True SomeFinalizersRemain Some content in the namespace has finalizers remaining: example.com/hold in 1 resource instances"),
                 conditions.stream()
-                        .map(
-                                one ->
-                                        one.getStatus()
-                                                + " "
-                                                + one.getReason()
-                                                + " "
-                                                + one.getMessage())
+                        .map(one ->
+                                one.getStatus() + " " + one.getReason() + " " + one.getMessage())
                         .toList());
         assertEquals(
                 conditions, NamespaceConditions.after(conditions, sweep, DELETED.plusSeconds(9)));
@@ -68,13 +63,8 @@ class SweepTest {
         Stream<String> holding =
                 NamespaceConditions.after(List.of(), sweep, DELETED).stream()
                         .filter(one -> one.getStatus().equals("True"))
-                        .map(
-                                one ->
-                                        one.getType()
-                                                + " "
-                                                + one.getReason()
-                                                + ": "
-                                                + one.getMessage());
+                        .map(one ->
+                                one.getType() + " " + one.getReason() + ": " + one.getMessage());
 
         assertEquals(type == null ? List.of() : List.of(type + " " + told), holding.toList(), name);
         assertEquals(type == null, sweep.clean(), name);

@@ -58,13 +58,12 @@ final class PeerSlicePlanTest {
         assertEquals(
                 List.of("peers-g-0 IPv4 80", "peers-g-1 IPv6 80", "peers-g-2 IPv4 81"),
                 PeerSlicePlan.of("g", members, List.of()).create().stream()
-                        .map(
-                                one ->
-                                        one.getMetadata().getName()
-                                                + " "
-                                                + one.getAddressType()
-                                                + " "
-                                                + one.getPorts().getFirst().getPort())
+                        .map(one ->
+                                one.getMetadata().getName()
+                                        + " "
+                                        + one.getAddressType()
+                                        + " "
+                                        + one.getPorts().getFirst().getPort())
                         .toList());
     }
 }

@@ -61,14 +61,13 @@ class NodeHealthTest {
                                 Words.of(before).all().stream().map(NodeHealthTest::taint).toList())
                         .endSpec();
         Words.pairs(conditions)
-                .forEach(
-                        (type, status) ->
-                                builder.editOrNewStatus()
-                                        .addNewCondition()
-                                        .withType(type)
-                                        .withStatus(status)
-                                        .endCondition()
-                                        .endStatus());
+                .forEach((type, status) ->
+                        builder.editOrNewStatus()
+                                .addNewCondition()
+                                .withType(type)
+                                .withStatus(status)
+                                .endCondition()
+                                .endStatus());
         Node node = builder.build();
 
         List<Taint> wanted = NodeTaints.wanted(node, NodeTaints.evicting(node), NOW);

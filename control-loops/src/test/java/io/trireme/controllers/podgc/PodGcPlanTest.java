@@ -35,11 +35,10 @@ class PodGcPlanTest {
                 Words.cell(
                         " ",
                         plan.remove().entrySet().stream()
-                                .map(
-                                        one ->
-                                                one.getKey().getMetadata().getName()
-                                                        + "="
-                                                        + one.getValue())),
+                                .map(one ->
+                                        one.getKey().getMetadata().getName()
+                                                + "="
+                                                + one.getValue())),
                 name);
     }
 

@@ -104,15 +104,9 @@ class ReplicaSetPlanTest {
 
     private static List<Pod> pods(String cell) {
         return Words.each(cell).stream()
-                .flatMap(
-                        words ->
-                                IntStream.range(0, words.number("times", 1))
-                                        .mapToObj(
-                                                i ->
-                                                        pod(
-                                                                words.first()
-                                                                        + (i == 0 ? "" : "-" + i),
-                                                                words)))
+                .flatMap(words ->
+                        IntStream.range(0, words.number("times", 1))
+                                .mapToObj(i -> pod(words.first() + (i == 0 ? "" : "-" + i), words)))
                 .toList();
     }
 
@@ -125,11 +119,10 @@ class ReplicaSetPlanTest {
                         .addToLabels("app", words.find("app").orElse("rs"))
                         .addToAnnotations(
                                 words.find("cost")
-                                        .map(
-                                                cost ->
-                                                        Map.of(
-                                                                "controller.kubernetes.io/pod-deletion-cost",
-                                                                cost))
+                                        .map(cost ->
+                                                Map.of(
+                                                        "controller.kubernetes.io/pod-deletion-cost",
+                                                        cost))
                                         .orElse(Map.of()))
                         .withCreationTimestamp(time(words.find("made").orElse("00:00")))
                         .withDeletionTimestamp(words.has("going") ? time("59:50") : null)

@@ -175,11 +175,10 @@ public final class Backends {
         List<EndpointSlice> stored = new ArrayList<>(before);
         stored.removeAll(changes.delete());
         for (EndpointSlice slice : changes.update()) {
-            stored.replaceAll(
-                    one ->
-                            one.getMetadata().getName().equals(slice.getMetadata().getName())
-                                    ? slice
-                                    : one);
+            stored.replaceAll(one ->
+                    one.getMetadata().getName().equals(slice.getMetadata().getName())
+                            ? slice
+                            : one);
         }
         int number =
                 before.stream()

@@ -19,13 +19,12 @@ class ServiceAccountPlanTest {
     void namespaceHasItsAccount(String name, String namespace, String account, String created) {
         Optional<ServiceAccount> present =
                 Optional.ofNullable(account)
-                        .map(
-                                state ->
-                                        new ServiceAccountBuilder()
-                                                .withMetadata(metadata("default", state))
-                                                .withAutomountServiceAccountToken(
-                                                        state.equals("changed") ? false : null)
-                                                .build());
+                        .map(state ->
+                                new ServiceAccountBuilder()
+                                        .withMetadata(metadata("default", state))
+                                        .withAutomountServiceAccountToken(
+                                                state.equals("changed") ? false : null)
+                                        .build());
 
         var plan =
                 ServiceAccountPlan.of(

@@ -123,14 +123,14 @@ final class SchedulerConfigFileTest {
         var policy =
                 read(
                         """
-                profiles:
-                - pluginConfig:
-                  - {name: NodeResourcesFit, args: {kind: NodeResourcesFitArgs, ignoredResources: [a.example/x]}}
-                extenders:
-                - {urlPrefix: "http://127.0.0.1/optional", ignorable: true}
-                - urlPrefix: http://127.0.0.1/gpu/
-                  managedResources: [{name: a.example/gpu, ignoredByScheduler: true}]
-                """);
+                        profiles:
+                        - pluginConfig:
+                          - {name: NodeResourcesFit, args: {kind: NodeResourcesFitArgs, ignoredResources: [a.example/x]}}
+                        extenders:
+                        - {urlPrefix: "http://127.0.0.1/optional", ignorable: true}
+                        - urlPrefix: http://127.0.0.1/gpu/
+                          managedResources: [{name: a.example/gpu, ignoredByScheduler: true}]
+                        """);
         assertEquals(
                 "{\"ignoredResources\":[\"a.example/x\",\"a.example/gpu\"]}",
                 policy.profiles().getFirst().arguments().get("NodeResourcesFit").toString());
@@ -145,28 +145,28 @@ final class SchedulerConfigFileTest {
             quoteCharacter = '`',
             textBlock =
                     """
-            profile: [] | unknown field "profile"
-            kind: Policy | "kind"
-            profiles: [ | yaml: line
-            profiles: [{plugins: {scoring: {}}}] | profiles[0].plugins: unknown field "scoring"
-            profiles: [{plugins: {score: {enabled: [{name: Nope}]}}}] | score.enabled[0].name: unknown plugin "Nope"
-            profiles: [{plugins: {score: {disabled: [{name: Nope}]}}}] | unknown plugin "Nope"
-            profiles: [{pluginConfig: [{name: Nope}]}] | unknown plugin "Nope"
-            profiles: [{pluginConfig: [{name: NodeAffinity}, {name: NodeAffinity}]}] | configured twice
-            profiles: [{plugins: {score: {enabled: [{name: NodePorts}]}}}] | "NodePorts" does not extend Score
-            profiles: [{plugins: {bind: {disabled: [{name: '*'}]}}}] | bind: at least one plugin
-            profiles: [{plugins: {queueSort: {disabled: [{name: '*'}]}}}] | queueSort: exactly one plugin
-            profiles: [{schedulerName: a}, {}] | profiles[1].schedulerName: is required
-            profiles: [{schedulerName: a}, {schedulerName: a}] | duplicate profile
-            percentageOfNodesToScore: 101 | from 0 to 100, not 101
-            podInitialBackoffSeconds: 11 | podMaxBackoffSeconds: must be at least
-            extenders: [{urlPrefix: extender}] | urlPrefix: must be http
-            extenders: [{urlPrefix: 'http://127.0.0.1', prioritizeVerb: p}] | weight: must be positive
-            extenders: [{urlPrefix: 'http://127.0.0.1', httpTimeout: soon}] | httpTimeout: must be a duration
-            extenders: [{urlPrefix: 'http://127.0.0.1', enableHTTPS: true}] | begins with https://
-            extenders: [{urlPrefix: 'https://127.0.0.1', tlsConfig: {caFile: absent.crt}}] | caFile: cannot read absent.crt
-            extenders: [{urlPrefix: 'https://127.0.0.1', tlsConfig: {caData: YWJj}}] | extenders[0].tlsConfig:
-            """)
+                    profile: [] | unknown field "profile"
+                    kind: Policy | "kind"
+                    profiles: [ | yaml: line
+                    profiles: [{plugins: {scoring: {}}}] | profiles[0].plugins: unknown field "scoring"
+                    profiles: [{plugins: {score: {enabled: [{name: Nope}]}}}] | score.enabled[0].name: unknown plugin "Nope"
+                    profiles: [{plugins: {score: {disabled: [{name: Nope}]}}}] | unknown plugin "Nope"
+                    profiles: [{pluginConfig: [{name: Nope}]}] | unknown plugin "Nope"
+                    profiles: [{pluginConfig: [{name: NodeAffinity}, {name: NodeAffinity}]}] | configured twice
+                    profiles: [{plugins: {score: {enabled: [{name: NodePorts}]}}}] | "NodePorts" does not extend Score
+                    profiles: [{plugins: {bind: {disabled: [{name: '*'}]}}}] | bind: at least one plugin
+                    profiles: [{plugins: {queueSort: {disabled: [{name: '*'}]}}}] | queueSort: exactly one plugin
+                    profiles: [{schedulerName: a}, {}] | profiles[1].schedulerName: is required
+                    profiles: [{schedulerName: a}, {schedulerName: a}] | duplicate profile
+                    percentageOfNodesToScore: 101 | from 0 to 100, not 101
+                    podInitialBackoffSeconds: 11 | podMaxBackoffSeconds: must be at least
+                    extenders: [{urlPrefix: extender}] | urlPrefix: must be http
+                    extenders: [{urlPrefix: 'http://127.0.0.1', prioritizeVerb: p}] | weight: must be positive
+                    extenders: [{urlPrefix: 'http://127.0.0.1', httpTimeout: soon}] | httpTimeout: must be a duration
+                    extenders: [{urlPrefix: 'http://127.0.0.1', enableHTTPS: true}] | begins with https://
+                    extenders: [{urlPrefix: 'https://127.0.0.1', tlsConfig: {caFile: absent.crt}}] | caFile: cannot read absent.crt
+                    extenders: [{urlPrefix: 'https://127.0.0.1', tlsConfig: {caData: YWJj}}] | extenders[0].tlsConfig:
+                    """)
     void mistakeIsNamed(String yaml, String message) {
         var failure = assertThrows(IllegalArgumentException.class, () -> read(yaml));
         assertTrue(failure.getMessage().contains(message), failure::getMessage);

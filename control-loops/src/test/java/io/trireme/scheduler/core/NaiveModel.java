@@ -38,11 +38,10 @@ final class NaiveModel {
     boolean fits(ModelPod pod, ModelNode node, Set<String> gone) {
         var withNominated = new ArrayList<>(placed(gone));
         pods.values().stream()
-                .filter(
-                        other ->
-                                other != pod
-                                        && other.nominated.equals(node.name())
-                                        && other.template.priority() >= pod.template.priority())
+                .filter(other ->
+                        other != pod
+                                && other.nominated.equals(node.name())
+                                && other.template.priority() >= pod.template.priority())
                 .forEach(other -> withNominated.add(new Placed(other, node)));
         return fitsAmong(pod, node, placed(gone)) && fitsAmong(pod, node, withNominated);
     }
@@ -62,10 +61,9 @@ final class NaiveModel {
                         .allMatch(spread -> keepsSkew(pod, node, spread, spreads, placed))
                 && hasNeighbours(pod, node, placed)
                 && placed.stream()
-                        .noneMatch(
-                                other ->
-                                        repels(pod, other.pod, node, other.node)
-                                                || repels(other.pod, pod, node, other.node));
+                        .noneMatch(other ->
+                                repels(pod, other.pod, node, other.node)
+                                        || repels(other.pod, pod, node, other.node));
     }
 
     private static List<ModelPod> on(ModelNode node, List<Placed> placed) {
@@ -105,13 +103,12 @@ final class NaiveModel {
     private static long peers(
             ModelPod pod, ModelNode node, Spread spread, List<Spread> all, List<Placed> placed) {
         return placed.stream()
-                .filter(
-                        other ->
-                                included(pod, other.node, spread, all)
-                                        && together(spread.key(), node, other.node)
-                                        && other.pod.namespace.equals(pod.namespace)
-                                        && other.pod.app.equals(spread.app())
-                                        && !other.pod.terminating)
+                .filter(other ->
+                        included(pod, other.node, spread, all)
+                                && together(spread.key(), node, other.node)
+                                && other.pod.namespace.equals(pod.namespace)
+                                && other.pod.app.equals(spread.app())
+                                && !other.pod.terminating)
                 .count();
     }
 
@@ -120,11 +117,8 @@ final class NaiveModel {
         var counts = new HashMap<String, Long>();
         nodes.values().stream()
                 .filter(one -> included(pod, one, spread, all))
-                .forEach(
-                        one ->
-                                counts.put(
-                                        one.domain(spread.key()),
-                                        peers(pod, one, spread, all, placed)));
+                .forEach(one ->
+                        counts.put(one.domain(spread.key()), peers(pod, one, spread, all, placed)));
         long minimum = counts.size() < spread.minDomains() ? 0 : Collections.min(counts.values());
         return labeled(node, all)
                 && peers(pod, node, spread, all, placed)
@@ -145,12 +139,11 @@ final class NaiveModel {
 
     private boolean repels(ModelPod owner, ModelPod target, ModelNode one, ModelNode other) {
         return owner.template.terms().stream()
-                .anyMatch(
-                        term ->
-                                term.anti()
-                                        && term.weight() == 0
-                                        && matches(owner, term, target)
-                                        && together(term.key(), one, other));
+                .anyMatch(term ->
+                        term.anti()
+                                && term.weight() == 0
+                                && matches(owner, term, target)
+                                && together(term.key(), one, other));
     }
 
     private boolean hasNeighbours(ModelPod pod, ModelNode node, List<Placed> placed) {
@@ -165,25 +158,17 @@ final class NaiveModel {
         boolean first =
                 wanted.test(pod)
                         && terms.stream()
-                                .allMatch(
-                                        term ->
-                                                hosts.stream()
-                                                        .allMatch(
-                                                                host ->
-                                                                        host.domain(term.key())
-                                                                                .isEmpty()));
+                                .allMatch(term ->
+                                        hosts.stream()
+                                                .allMatch(
+                                                        host -> host.domain(term.key()).isEmpty()));
         return terms.stream()
-                .allMatch(
-                        term ->
-                                !node.domain(term.key()).isEmpty()
-                                        && (first
-                                                || hosts.stream()
-                                                        .anyMatch(
-                                                                host ->
-                                                                        together(
-                                                                                term.key(),
-                                                                                node,
-                                                                                host))));
+                .allMatch(term ->
+                        !node.domain(term.key()).isEmpty()
+                                && (first
+                                        || hosts.stream()
+                                                .anyMatch(
+                                                        host -> together(term.key(), node, host))));
     }
 
     /** The total score of each feasible node. */

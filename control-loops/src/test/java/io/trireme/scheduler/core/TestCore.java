@@ -59,10 +59,8 @@ final class TestCore implements Environment {
         return new PluginRegistry(
                 Stream.concat(
                                 DefaultPlugins.registry().entries().stream()
-                                        .filter(
-                                                entry ->
-                                                        !entry.implementsPoint(
-                                                                ExtensionPoint.POST_FILTER)),
+                                        .filter(entry ->
+                                                !entry.implementsPoint(ExtensionPoint.POST_FILTER)),
                                 Stream.of(further))
                         .toList());
     }
@@ -145,12 +143,11 @@ final class TestCore implements Environment {
     /** The node of the next pod, its failure message, or {@code idle}. */
     String next() throws InterruptedException {
         return core.scheduleNext()
-                .map(
-                        outcome ->
-                                switch (outcome) {
-                                    case Assumption assumption -> assumption.nodeName();
-                                    case Outcome.Failure failure -> failure.message();
-                                })
+                .map(outcome ->
+                        switch (outcome) {
+                            case Assumption assumption -> assumption.nodeName();
+                            case Outcome.Failure failure -> failure.message();
+                        })
                 .orElse("idle");
     }
 

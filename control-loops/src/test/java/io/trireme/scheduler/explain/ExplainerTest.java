@@ -49,10 +49,10 @@ final class ExplainerTest {
                 new NodeInfo(
                         parse(
                                 """
-                metadata: {name: %s, labels: {zone: %s}}
-                spec: {taints: [{key: team, value: ml, effect: NoSchedule}, {key: soft, effect: PreferNoSchedule}]}
-                status: {allocatable: {cpu: "2", memory: 1Gi, pods: "10"}}
-                """
+                                metadata: {name: %s, labels: {zone: %s}}
+                                spec: {taints: [{key: team, value: ml, effect: NoSchedule}, {key: soft, effect: PreferNoSchedule}]}
+                                status: {allocatable: {cpu: "2", memory: 1Gi, pods: "10"}}
+                                """
                                         .formatted(name, zone),
                                 Node.class));
         Stream.of(pods).forEach(pod -> node.addPod(PodInfo.of(pod).on(name)));

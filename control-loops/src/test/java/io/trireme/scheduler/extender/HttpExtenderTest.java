@@ -186,12 +186,12 @@ final class HttpExtenderTest {
             quoteCharacter = '`',
             textBlock =
                     """
-            500 | {} | filter failed: status 500
-            200 | {'Error':'no database'} | filter failed: no database
-            200 | <html> | not JSON
-            200 | `` | the response is empty
-            200 | {'NodeNames':['n9']} | "n9", which was not offered
-            """)
+                    500 | {} | filter failed: status 500
+                    200 | {'Error':'no database'} | filter failed: no database
+                    200 | <html> | not JSON
+                    200 | `` | the response is empty
+                    200 | {'NodeNames':['n9']} | "n9", which was not offered
+                    """)
     void badResponseFailsTheCall(int code, String body, String problem) throws Exception {
         status = code;
         response = body;

@@ -215,15 +215,13 @@ class DefaultPreemptionTest {
         addRunning("a1:1:10:0 a2:1:10:0");
         var attempted = new AtomicInteger();
         cluster.server()
-                .intercept(
-                        call -> {
-                            if (writesPod(call)
-                                    && !target(call).equals("p")
-                                    && attempted.incrementAndGet() > writes) {
-                                throw new ApiClientException(
-                                        ApiStatus.badRequest("leader is dead"));
-                            }
-                        });
+                .intercept(call -> {
+                    if (writesPod(call)
+                            && !target(call).equals("p")
+                            && attempted.incrementAndGet() > writes) {
+                        throw new ApiClientException(ApiStatus.badRequest("leader is dead"));
+                    }
+                });
         cluster.start();
         eventually(() -> assertTrue(attempted.get() > writes));
         cluster.stop();
@@ -251,14 +249,13 @@ class DefaultPreemptionTest {
         addRunning("a1:1:10:0");
         var rejected = new AtomicInteger();
         cluster.server()
-                .intercept(
-                        call -> {
-                            if (writesPod(call) && target(call).equals("p")) {
-                                rejected.incrementAndGet();
-                                throw new ApiClientException(
-                                        new ApiStatus(404, "NotFound", "gone", Optional.empty()));
-                            }
-                        });
+                .intercept(call -> {
+                    if (writesPod(call) && target(call).equals("p")) {
+                        rejected.incrementAndGet();
+                        throw new ApiClientException(
+                                new ApiStatus(404, "NotFound", "gone", Optional.empty()));
+                    }
+                });
         cluster.start();
 
         // The nomination and the condition.
@@ -273,13 +270,11 @@ class DefaultPreemptionTest {
         addRunning("a1:1:10:0");
         var deletions = new AtomicInteger();
         cluster.server()
-                .intercept(
-                        call -> {
-                            if (call.method().equals("DELETE")
-                                    && deletions.getAndIncrement() == 0) {
-                                throw new ApiClientException(ApiStatus.badRequest("not now"));
-                            }
-                        });
+                .intercept(call -> {
+                    if (call.method().equals("DELETE") && deletions.getAndIncrement() == 0) {
+                        throw new ApiClientException(ApiStatus.badRequest("not now"));
+                    }
+                });
         cluster.start();
 
         eventually(() -> assertEquals(List.of("a1"), terminating()));

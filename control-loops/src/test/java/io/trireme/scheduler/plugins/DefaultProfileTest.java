@@ -81,10 +81,8 @@ class DefaultProfileTest {
         var scores = new TreeMap<String, List<Long>>();
         for (var node : cluster.scheduler().evaluate(pod).nodes()) {
             node.scores()
-                    .forEach(
-                            (plugin, score) ->
-                                    scores.computeIfAbsent(plugin, _ -> new ArrayList<>())
-                                            .add(score));
+                    .forEach((plugin, score) ->
+                            scores.computeIfAbsent(plugin, _ -> new ArrayList<>()).add(score));
         }
 
         assertEquals(
@@ -168,14 +166,13 @@ class DefaultProfileTest {
 
         cluster.add(node("a", 4));
 
-        PluginCluster.eventually(
-                () ->
-                        assertEquals(
-                                List.of("Successfully assigned shop/p to a"),
-                                cluster.server().stored(Event.class).stream()
-                                        .filter(event -> event.getReason().equals("Scheduled"))
-                                        .map(Event::getMessage)
-                                        .toList()));
+        PluginCluster.eventually(() ->
+                assertEquals(
+                        List.of("Successfully assigned shop/p to a"),
+                        cluster.server().stored(Event.class).stream()
+                                .filter(event -> event.getReason().equals("Scheduled"))
+                                .map(Event::getMessage)
+                                .toList()));
     }
 
     @Test

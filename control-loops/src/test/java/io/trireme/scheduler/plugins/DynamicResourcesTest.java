@@ -115,7 +115,8 @@ class DynamicResourcesTest {
                 "p",
                 """
                 requests: [{name: r, firstAvailable: [{name: s, deviceClassName: gpu}, {name: t, deviceClassName: gpu}]}],
-                config: [{requests: [r/t], %s}, {requests: [r], %1$s}]"""
+                config: [{requests: [r/t], %s}, {requests: [r], %1$s}]\
+                """
                         .formatted(opaque));
         cluster.start();
 
@@ -124,11 +125,11 @@ class DynamicResourcesTest {
         assertEquals(
                 tree(
                         """
-                devices:
-                  results: [{request: r/s, driver: d.io, pool: n1, device: a}]
-                  config: [{source: FromClass, requests: [r/s], %s}, {source: FromClaim, requests: [r], %1$s}]
-                nodeSelector: {nodeSelectorTerms: [{matchFields: [{key: metadata.name, operator: In, values: [n1]}]}]}
-                """
+                        devices:
+                          results: [{request: r/s, driver: d.io, pool: n1, device: a}]
+                          config: [{source: FromClass, requests: [r/s], %s}, {source: FromClaim, requests: [r], %1$s}]
+                        nodeSelector: {nodeSelectorTerms: [{matchFields: [{key: metadata.name, operator: In, values: [n1]}]}]}
+                        """
                                 .formatted(opaque)),
                 ((ObjectNode) claim.allocation()).without("allocationTimestamp"));
         assertTrue(claim.reservedFor(cluster.stored("p")));
@@ -210,20 +211,16 @@ class DynamicResourcesTest {
         eventually(() -> assertTrue(cluster.storedClaim("p").allocated()));
 
         patchStatus("p", report + "Down}]}]");
-        eventually(
-                () -> {
-                    ResourceClaim claim = cluster.storedClaim("p");
-                    assertTrue(claim.allocated() && !claim.status().has("devices"));
-                });
-        eventually(
-                () ->
-                        assertTrue(
-                                cluster.server().stored(Event.class).stream()
-                                        .anyMatch(
-                                                event ->
-                                                        event.getMessage()
-                                                                .contains(
-                                                                        "device binding failed for claim p"))));
+        eventually(() -> {
+            ResourceClaim claim = cluster.storedClaim("p");
+            assertTrue(claim.allocated() && !claim.status().has("devices"));
+        });
+        eventually(() ->
+                assertTrue(
+                        cluster.server().stored(Event.class).stream()
+                                .anyMatch(event ->
+                                        event.getMessage()
+                                                .contains("device binding failed for claim p"))));
         assertEquals("", PodStates.node(cluster.stored("p")));
 
         patchStatus("p", report + "Up}]}]");
@@ -332,13 +329,12 @@ class DynamicResourcesTest {
     @Test
     void claimOfAFailedBindingIsReleasedIfTheNextNodeNeedsNone() throws InterruptedException {
         cluster.server()
-                .intercept(
-                        call -> {
-                            if (call.pathAndQuery().contains("/binding")
-                                    && new String(call.body(), UTF_8).contains("\"n1\"")) {
-                                throw new ApiClientException(ApiStatus.badRequest("not there"));
-                            }
-                        });
+                .intercept(call -> {
+                    if (call.pathAndQuery().contains("/binding")
+                            && new String(call.body(), UTF_8).contains("\"n1\"")) {
+                        throw new ApiClientException(ApiStatus.badRequest("not there"));
+                    }
+                });
         Node first = cluster.server().add(node("n1", 1));
         cluster.add(
                 gpuClass("extendedResourceName: d.io/gpu"),

@@ -140,20 +140,18 @@ class ExclusiveDevicesTest {
     private void leaveAllocationInDoubt() throws InterruptedException {
         Thread test = Thread.currentThread();
         cluster.server()
-                .intercept(
-                        call -> {
-                            boolean lost =
-                                    call.pathAndQuery()
-                                            .contains(
-                                                    delayed.isEmpty()
-                                                            ? "/resourceclaims/p/status"
-                                                            : "/resourceclaims/p");
-                            if (lost && !Thread.currentThread().equals(test)) {
-                                delayed.add(call);
-                                throw ApiUnreachableException.outcomeUnknown(
-                                        "timeout", new IOException());
-                            }
-                        });
+                .intercept(call -> {
+                    boolean lost =
+                            call.pathAndQuery()
+                                    .contains(
+                                            delayed.isEmpty()
+                                                    ? "/resourceclaims/p/status"
+                                                    : "/resourceclaims/p");
+                    if (lost && !Thread.currentThread().equals(test)) {
+                        delayed.add(call);
+                        throw ApiUnreachableException.outcomeUnknown("timeout", new IOException());
+                    }
+                });
         cluster.add(claiming("p"));
         cluster.start();
         eventually(() -> assertTrue(delayed.size() > 1));

@@ -210,12 +210,11 @@ class VolumePluginsTest {
         cluster.add(pod("first", 1, "priority: 1, " + uses("c")), pod("second", 1, uses("d")));
         var gate = new CompletableFuture<Void>();
         cluster.server()
-                .intercept(
-                        call -> {
-                            if (call.pathAndQuery().contains("/persistentvolumes/")) {
-                                gate.join();
-                            }
-                        });
+                .intercept(call -> {
+                    if (call.pathAndQuery().contains("/persistentvolumes/")) {
+                        gate.join();
+                    }
+                });
         cluster.start();
         try {
             eventually(() -> assertEquals(NO_VOLUME, outcome("second")));
@@ -235,15 +234,12 @@ class VolumePluginsTest {
         cluster.add(
                 DYNAMIC, ReservationPlan.placed(claim("c", "1Gi"), "n2"), pod("p", 1, uses("c")));
         cluster.start();
-        eventually(
-                () ->
-                        assertTrue(
-                                cluster.server().calls().stream()
-                                        .anyMatch(
-                                                call ->
-                                                        call.pathAndQuery()
-                                                                .contains(
-                                                                        "/persistentvolumeclaims/c"))));
+        eventually(() ->
+                assertTrue(
+                        cluster.server().calls().stream()
+                                .anyMatch(call ->
+                                        call.pathAndQuery()
+                                                .contains("/persistentvolumeclaims/c"))));
         assertEquals("c on n2", bindings());
 
         patchClaim("c", "{\"metadata\": {\"annotations\": null}}");
@@ -258,10 +254,8 @@ class VolumePluginsTest {
     void newCapacityWakesThePod() {
         cluster.add(DYNAMIC, tracking(), claim("c", "1Gi"), pod("p", 1, uses("c")));
         cluster.start();
-        eventually(
-                () ->
-                        assertEquals(
-                                NONE + "2 node(s) did not have enough free storage", outcome("p")));
+        eventually(() ->
+                assertEquals(NONE + "2 node(s) did not have enough free storage", outcome("p")));
 
         cluster.add(capacity("n2", "capacity: 1Gi"));
 
@@ -336,27 +330,18 @@ class VolumePluginsTest {
     private String bindings() {
         var volumes =
                 cluster.server().stored(PersistentVolume.class).stream()
-                        .filter(
-                                one ->
-                                        VolumeStates.claimOf(one)
-                                                .map(ref -> ref.getUid())
-                                                .isPresent())
-                        .map(
-                                one ->
-                                        one.getMetadata().getName()
-                                                + " for "
-                                                + one.getSpec().getClaimRef().getName());
+                        .filter(one ->
+                                VolumeStates.claimOf(one).map(ref -> ref.getUid()).isPresent())
+                        .map(one ->
+                                one.getMetadata().getName()
+                                        + " for "
+                                        + one.getSpec().getClaimRef().getName());
         var claims =
                 cluster.server().stored(PersistentVolumeClaim.class).stream()
-                        .flatMap(
-                                one ->
-                                        VolumeStates.annotation(one, VolumeStates.SELECTED_NODE)
-                                                .map(
-                                                        node ->
-                                                                one.getMetadata().getName()
-                                                                        + " on "
-                                                                        + node)
-                                                .stream());
+                        .flatMap(one ->
+                                VolumeStates.annotation(one, VolumeStates.SELECTED_NODE)
+                                        .map(node -> one.getMetadata().getName() + " on " + node)
+                                        .stream());
         return Stream.concat(volumes, claims).collect(Collectors.joining(", "));
     }
 
@@ -379,10 +364,8 @@ class VolumePluginsTest {
 
     private static String uses(String... claims) {
         return Stream.of(claims)
-                .map(
-                        claim ->
-                                "{name: %1$s, persistentVolumeClaim: {claimName: %1$s}}"
-                                        .formatted(claim))
+                .map(claim ->
+                        "{name: %1$s, persistentVolumeClaim: {claimName: %1$s}}".formatted(claim))
                 .collect(Collectors.joining(", ", "volumes: [", "]"));
     }
 

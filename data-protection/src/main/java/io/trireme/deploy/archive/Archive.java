@@ -99,14 +99,13 @@ public final class Archive implements AutoCloseable {
                 config.backups()
                         .archive()
                         .offSite()
-                        .map(
-                                _ ->
-                                        new Uploader(
-                                                parts,
-                                                follower,
-                                                () ->
-                                                        ArchiveStatus.firstReason(
-                                                                offReason(), pauseReason())));
+                        .map(_ ->
+                                new Uploader(
+                                        parts,
+                                        follower,
+                                        () ->
+                                                ArchiveStatus.firstReason(
+                                                        offReason(), pauseReason())));
     }
 
     /**

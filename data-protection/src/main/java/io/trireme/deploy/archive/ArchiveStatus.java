@@ -134,12 +134,11 @@ public record ArchiveStatus(
         Duration limit = OFF_SITE_AGE_MAX.plusMillis(last.intervalMillis.orElse(0L));
         return last.newest
                 .filter(newest -> newest.plus(limit).isBefore(now))
-                .map(
-                        newest ->
-                                Problem.error(
-                                        "off-site-behind",
-                                        "the changes since " + newest + " are not off site",
-                                        STATUS));
+                .map(newest ->
+                        Problem.error(
+                                "off-site-behind",
+                                "the changes since " + newest + " are not off site",
+                                STATUS));
     }
 
     /** The age of a time from another clock; empty if one of the two clocks must be wrong. */
@@ -180,9 +179,8 @@ public record ArchiveStatus(
                 .flatMap(own -> own.offSite.stream())
                 .filter(own -> own.keepsDeletedFiles.orElse(false))
                 .findFirst()
-                .map(
-                        _ ->
-                                "The bucket is versioned: it keeps expired and purged files until a lifecycle rule deletes noncurrent versions and delete markers.");
+                .map(_ ->
+                        "The bucket is versioned: it keeps expired and purged files until a lifecycle rule deletes noncurrent versions and delete markers.");
     }
 
     /** The first text that is not empty, if any. */
@@ -200,12 +198,11 @@ public record ArchiveStatus(
     /** The servers that have yet to finish a purge, and "off site" until an uploader has. */
     public static List<String> pendingPurge(Map<String, ArchiveStatus> servers, long revision) {
         var pending = new ArrayList<String>();
-        servers.forEach(
-                (name, own) -> {
-                    if (own.off.isEmpty() && own.purged < revision) {
-                        pending.add(name);
-                    }
-                });
+        servers.forEach((name, own) -> {
+            if (own.off.isEmpty() && own.purged < revision) {
+                pending.add(name);
+            }
+        });
         List<OffSite> offSite =
                 servers.values().stream().flatMap(own -> own.offSite.stream()).toList();
         if (!offSite.isEmpty() && offSite.stream().allMatch(own -> own.purged < revision)) {

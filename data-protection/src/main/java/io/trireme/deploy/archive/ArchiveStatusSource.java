@@ -25,11 +25,10 @@ public record ArchiveStatusSource(Supplier<ArchiveStatus> own) implements Status
         ArchiveStatus status = own.get();
         boolean uploading =
                 status.offSite()
-                        .filter(
-                                one ->
-                                        one.uploader()
-                                                && one.newest().isPresent()
-                                                && one.problem().isEmpty())
+                        .filter(one ->
+                                one.uploader()
+                                        && one.newest().isPresent()
+                                        && one.problem().isEmpty())
                         .isPresent();
         ObjectNode backups = report.withObjectProperty("backups");
         backups.set("archive", ServerReports.JSON.valueToTree(status));

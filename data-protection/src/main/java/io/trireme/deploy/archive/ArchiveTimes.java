@@ -82,13 +82,12 @@ final class ArchiveTimes {
     Optional<String> findWarning(String server) {
         return findStepBack(0)
                 .filter(jump -> age(jump.after(), jump.from()).compareTo(ArchiveStatus.RECENT) < 0)
-                .map(
-                        jump ->
-                                "the clock of %s went back from %s to %s. Check that it is right now; a restore to a time that is in doubt needs --to-revision"
-                                        .formatted(
-                                                server,
-                                                jump.from().truncatedTo(ChronoUnit.SECONDS),
-                                                jump.to().truncatedTo(ChronoUnit.SECONDS)));
+                .map(jump ->
+                        "the clock of %s went back from %s to %s. Check that it is right now; a restore to a time that is in doubt needs --to-revision"
+                                .formatted(
+                                        server,
+                                        jump.from().truncatedTo(ChronoUnit.SECONDS),
+                                        jump.to().truncatedTo(ChronoUnit.SECONDS)));
     }
 
     /** Oldest first, and at least one. */

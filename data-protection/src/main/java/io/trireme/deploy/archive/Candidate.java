@@ -58,12 +58,11 @@ record Candidate(String directory, ArchiveUrl url, Optional<Origin> origin, Cata
                     .append(
                             one.catalog
                                     .findEnd()
-                                    .map(
-                                            end ->
-                                                    "ends at "
-                                                            + end.time()
-                                                            + " with revision "
-                                                            + end.last())
+                                    .map(end ->
+                                            "ends at "
+                                                    + end.time()
+                                                    + " with revision "
+                                                    + end.last())
                                     .orElse("has no full backup"));
             one.origin.ifPresent(origin -> text.append("; ").append(origin.describe()));
         }

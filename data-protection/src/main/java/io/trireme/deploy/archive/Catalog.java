@@ -48,10 +48,9 @@ record Catalog(List<ArchiveFile> files) {
                                         .thenComparing(ArchiveFile::isSegment)
                                         .thenComparingLong(
                                                 file -> file.isSegment() ? -file.last() : 0)
-                                        .thenComparingLong(
-                                                file ->
-                                                        (file.isSegment() ? -1 : 1)
-                                                                * file.time().toEpochMilli()))
+                                        .thenComparingLong(file ->
+                                                (file.isSegment() ? -1 : 1)
+                                                        * file.time().toEpochMilli()))
                         .toList();
     }
 
@@ -181,11 +180,10 @@ record Catalog(List<ArchiveFile> files) {
         return new Chain(
                 chain.full(),
                 files.stream()
-                        .filter(
-                                file ->
-                                        file.isSegment()
-                                                && file.last() > chain.full().last()
-                                                && file.last() <= chain.end().last())
+                        .filter(file ->
+                                file.isSegment()
+                                        && file.last() > chain.full().last()
+                                        && file.last() <= chain.end().last())
                         .sorted(BY_NAME)
                         .toList());
     }
@@ -216,11 +214,10 @@ record Catalog(List<ArchiveFile> files) {
 
     List<ChangeHistory.Span> spans() {
         return chains().stream()
-                .map(
-                        chain ->
-                                new ChangeHistory.Span(
-                                        new Revision(chain.full().last()), chain.full().time(),
-                                        new Revision(chain.end().last()), chain.end().time()))
+                .map(chain ->
+                        new ChangeHistory.Span(
+                                new Revision(chain.full().last()), chain.full().time(),
+                                new Revision(chain.end().last()), chain.end().time()))
                 .toList();
     }
 

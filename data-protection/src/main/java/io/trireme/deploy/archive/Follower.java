@@ -209,15 +209,14 @@ final class Follower {
         }
         long began = System.nanoTime();
         ArchiveFile full =
-                fulls.take(
-                        (revision, time) -> {
-                            guard.recordPosition();
-                            if (end.isPresent() && end.get().last() == revision.value()) {
-                                return end.get().time();
-                            }
-                            var _ = files.markJump(time);
-                            return time;
-                        });
+                fulls.take((revision, time) -> {
+                    guard.recordPosition();
+                    if (end.isPresent() && end.get().last() == revision.value()) {
+                        return end.get().time();
+                    }
+                    var _ = files.markJump(time);
+                    return time;
+                });
         long ended = System.nanoTime();
         restUntilNanos = ended + 5 * (ended - began);
         outrun = false;
@@ -398,24 +397,22 @@ final class Follower {
     /** Takes a full backup within the present chain. */
     void takeFull() throws IOException, InterruptedException {
         Optional<ArchiveFile> before = files.catalog().findEnd();
-        fulls.take(
-                (revision, time) -> {
-                    if (!await(revision)) {
-                        throw new IOException(
-                                "the archive has not caught up with its new full backup");
-                    }
-                    // The clock may have stepped meanwhile, and the time must fit the revision's
-                    // period.
-                    ArchiveTimes.Period period =
-                            files.catalog().times().periods().stream()
-                                    .filter(one -> one.last() >= revision.value())
-                                    .findFirst()
-                                    .orElseThrow();
-                    boolean fits =
-                            period.contains(time)
-                                    && before.filter(end -> end.time().isAfter(time)).isEmpty();
-                    return fits ? time : period.until();
-                });
+        fulls.take((revision, time) -> {
+            if (!await(revision)) {
+                throw new IOException("the archive has not caught up with its new full backup");
+            }
+            // The clock may have stepped meanwhile, and the time must fit the revision's
+            // period.
+            ArchiveTimes.Period period =
+                    files.catalog().times().periods().stream()
+                            .filter(one -> one.last() >= revision.value())
+                            .findFirst()
+                            .orElseThrow();
+            boolean fits =
+                    period.contains(time)
+                            && before.filter(end -> end.time().isAfter(time)).isEmpty();
+            return fits ? time : period.until();
+        });
         // A full backup also replaces secrets that are damaged.
 
         lock.lock();

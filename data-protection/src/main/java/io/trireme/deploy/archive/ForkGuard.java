@@ -50,12 +50,11 @@ final class ForkGuard {
     }
 
     Optional<String> findWarning() {
-        return origin.flatMap(
-                own ->
-                        own.findWarning(
-                                "the archive of " + server,
-                                clock.instant(),
-                                Duration.ofNanos(System.nanoTime() - createdNanos)));
+        return origin.flatMap(own ->
+                own.findWarning(
+                        "the archive of " + server,
+                        clock.instant(),
+                        Duration.ofNanos(System.nanoTime() - createdNanos)));
     }
 
     /** Lists the archive's files, or starts a new directory if the store does not continue them. */

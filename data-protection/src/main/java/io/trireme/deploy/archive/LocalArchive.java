@@ -253,10 +253,8 @@ final class LocalArchive {
                     segment.kind() != ArchiveFile.Kind.OPEN
                             ? segment
                             : catalog.files().stream()
-                                    .filter(
-                                            file ->
-                                                    file.isSegment()
-                                                            && file.after() == segment.after())
+                                    .filter(file ->
+                                            file.isSegment() && file.after() == segment.after())
                                     .findFirst()
                                     .orElse(segment);
             return new SegmentReader(path(present), segment);

@@ -122,10 +122,9 @@ final class LocalHistory implements ChangeHistory {
         Catalog.Chain chain =
                 catalog.findChain(full -> full.last() <= revision)
                         .filter(found -> found.end().last() >= revision)
-                        .orElseThrow(
-                                () ->
-                                        new IllegalArgumentException(
-                                                "the archive does not cover revision " + revision))
+                        .orElseThrow(() ->
+                                new IllegalArgumentException(
+                                        "the archive does not cover revision " + revision))
                         .until(file -> file.last() >= revision);
         Consumer<KeyValue> out =
                 entry -> {

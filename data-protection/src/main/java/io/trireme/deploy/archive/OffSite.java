@@ -183,12 +183,10 @@ final class OffSite implements AutoCloseable {
                         (name, sizeBytes) -> {
                             Optional<ArchiveFile> file = source.findFile(name, sizeBytes);
                             boolean expired =
-                                    file.filter(
-                                                    one ->
-                                                            one.isSegment()
-                                                                    && one.last()
-                                                                            <= fulls.getFirst()
-                                                                                    .last())
+                                    file.filter(one ->
+                                                    one.isSegment()
+                                                            && one.last()
+                                                                    <= fulls.getFirst().last())
                                             .isPresent();
                             if (expired) {
                                 delete(file.get());
@@ -201,12 +199,9 @@ final class OffSite implements AutoCloseable {
         requireHeld();
         source.storage().delete(file.name() + SealedFile.SUFFIX);
         if (!file.isSegment()) {
-            catalog.updateAndGet(
-                    known ->
-                            known.without(
-                                    old ->
-                                            old.last() == file.last()
-                                                    && old.name().equals(file.name())));
+            catalog.updateAndGet(known ->
+                    known.without(
+                            old -> old.last() == file.last() && old.name().equals(file.name())));
         }
     }
 

@@ -77,10 +77,8 @@ final class Rehearsal {
         if (!keys.isEmpty()
                 && parts.sealer()
                         .findContent()
-                        .filter(
-                                content ->
-                                        content.digest().equals(secrets)
-                                                && content.since() <= revision)
+                        .filter(content ->
+                                content.digest().equals(secrets) && content.since() <= revision)
                         .isEmpty()) {
             // The keys have changed since that revision.
             parts.sealer().readAgain();

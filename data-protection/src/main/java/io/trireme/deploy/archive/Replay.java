@@ -102,24 +102,19 @@ public final class Replay {
         Catalog outline = source.withoutSegments();
         long from =
                 outline.findNewest(ArchiveFile.Kind.FULL)
-                        .filter(
-                                full ->
-                                        switch (point) {
-                                            case RestoreTarget.Latest _ -> true;
-                                            case RestoreTarget.AtRevision(long revision) ->
-                                                    revision >= full.last();
-                                            case RestoreTarget.AtTime(Instant time) ->
-                                                    !time.isBefore(full.time())
-                                                            && outline
-                                                                    .all(ArchiveFile.Kind.JUMP)
-                                                                    .stream()
-                                                                    .noneMatch(
-                                                                            marker ->
-                                                                                    ClockJump.of(
-                                                                                                    marker)
-                                                                                            .length()
-                                                                                            .isNegative());
-                                        })
+                        .filter(full ->
+                                switch (point) {
+                                    case RestoreTarget.Latest _ -> true;
+                                    case RestoreTarget.AtRevision(long revision) ->
+                                            revision >= full.last();
+                                    case RestoreTarget.AtTime(Instant time) ->
+                                            !time.isBefore(full.time())
+                                                    && outline.all(ArchiveFile.Kind.JUMP).stream()
+                                                            .noneMatch(marker ->
+                                                                    ClockJump.of(marker)
+                                                                            .length()
+                                                                            .isNegative());
+                                })
                         .map(ArchiveFile::last)
                         .orElse(0L);
         catalog = new Lineage(source, keys).catalog(from);
@@ -134,13 +129,9 @@ public final class Replay {
         catalog =
                 new Lineage(source, keys)
                         .catalog(0)
-                        .without(
-                                file ->
-                                        damage.stream()
-                                                .anyMatch(
-                                                        text ->
-                                                                text.startsWith(
-                                                                        file.name() + " ")));
+                        .without(file ->
+                                damage.stream()
+                                        .anyMatch(text -> text.startsWith(file.name() + " ")));
     }
 
     /** Where no key is recorded, a file that another key sealed looks damaged. */
@@ -235,10 +226,8 @@ public final class Replay {
         ArchiveFile own = named.get();
         List<ArchiveFile> later =
                 listed.stream()
-                        .filter(
-                                file ->
-                                        file.last() >= own.last()
-                                                && !file.name().equals(own.name()))
+                        .filter(file ->
+                                file.last() >= own.last() && !file.name().equals(own.name()))
                         .toList();
         if (catalog.all(ArchiveFile.Kind.SECRETS).stream()
                 .anyMatch(file -> file.name().equals(own.name()))) {
@@ -302,11 +291,9 @@ public final class Replay {
                 new StringBuilder(
                         "%s cannot be placed, because a server's clock was set back. Changes have that time at %s. `trireme history` shows the revision of each change"
                                 .formatted(time, String.join(" and at ", options)));
-        unreadable.forEach(
-                e ->
-                        message.append(
-                                        "\nOther changes may have that time too, but cannot be read: ")
-                                .append(e.getMessage()));
+        unreadable.forEach(e ->
+                message.append("\nOther changes may have that time too, but cannot be read: ")
+                        .append(e.getMessage()));
         throw new ConfigException(message.toString());
     }
 
@@ -317,17 +304,13 @@ public final class Replay {
                 catalog.findChain(earlier)
                         .or(() -> catalog.findChain(full -> isFollowedBy(full, earlier)))
                         .map(catalog::withOverlapped)
-                        .map(
-                                found ->
-                                        found.until(
-                                                file ->
-                                                        file.last() >= period.last()
-                                                                || (file.isSegment()
-                                                                        && !earlier.test(file))))
-                        .filter(
-                                found ->
-                                        found.end().last() > period.after()
-                                                && !found.end().time().isBefore(time))
+                        .map(found ->
+                                found.until(file ->
+                                        file.last() >= period.last()
+                                                || (file.isSegment() && !earlier.test(file))))
+                        .filter(found ->
+                                found.end().last() > period.after()
+                                        && !found.end().time().isBefore(time))
                         .orElseThrow(() -> outside(time.toString(), earlier));
         if (chain.segments().isEmpty()) {
             return chain.full().last();
@@ -360,19 +343,18 @@ public final class Replay {
                 "%s cannot be restored: %s"
                         .formatted(
                                 asked,
-                                nearest.map(
-                                                file ->
-                                                        "%s. The nearest point that can is %s: --to-revision %d"
-                                                                .formatted(
-                                                                        before
-                                                                                ? "the archive begins later"
-                                                                                : inside
-                                                                                                || !damage
-                                                                                                        .isEmpty()
-                                                                                        ? "changes are missing before it"
-                                                                                        : "the archive ends earlier",
-                                                                        file.time(),
-                                                                        file.last()))
+                                nearest.map(file ->
+                                                "%s. The nearest point that can is %s: --to-revision %d"
+                                                        .formatted(
+                                                                before
+                                                                        ? "the archive begins later"
+                                                                        : inside
+                                                                                        || !damage
+                                                                                                .isEmpty()
+                                                                                ? "changes are missing before it"
+                                                                                : "the archive ends earlier",
+                                                                file.time(),
+                                                                file.last()))
                                         .orElse("the archive has no usable full backup")));
     }
 }

@@ -65,11 +65,9 @@ final class S3Clients {
                         .region(
                                 Region.of(
                                         url.findOption("region")
-                                                .or(
-                                                        () ->
-                                                                findVariable(
-                                                                        "AWS_REGION",
-                                                                        "AWS_DEFAULT_REGION"))
+                                                .or(() ->
+                                                        findVariable(
+                                                                "AWS_REGION", "AWS_DEFAULT_REGION"))
                                                 .orElse("us-east-1")))
                         .crossRegionAccessEnabled(endpoint.isEmpty())
                         .credentialsProvider(() -> credentials(url))
@@ -98,12 +96,8 @@ final class S3Clients {
                 url.findOption("credentials")
                         .or(() -> findVariable("AWS_SHARED_CREDENTIALS_FILE"))
                         .map(Path::of)
-                        .orElseGet(
-                                () ->
-                                        Path.of(
-                                                System.getProperty("user.home"),
-                                                ".aws",
-                                                "credentials"));
+                        .orElseGet(() ->
+                                Path.of(System.getProperty("user.home"), ".aws", "credentials"));
         String name =
                 url.findOption("profile").or(() -> findVariable("AWS_PROFILE")).orElse("default");
         Map<String, String> profile = readProfile(file, name);

@@ -82,14 +82,12 @@ final class S3Storage implements Storage {
 
     private void requireListable() throws IOException {
         try {
-            client.listObjectsV2(
-                    request ->
-                            request.bucket(url.bucket())
-                                    .prefix(url.prefix())
-                                    .delimiter("/")
-                                    .maxKeys(1)
-                                    .overrideConfiguration(
-                                            more -> more.apiCallTimeout(CHECK_LIMIT)));
+            client.listObjectsV2(request ->
+                    request.bucket(url.bucket())
+                            .prefix(url.prefix())
+                            .delimiter("/")
+                            .maxKeys(1)
+                            .overrideConfiguration(more -> more.apiCallTimeout(CHECK_LIMIT)));
         } catch (SdkException e) {
             throw failure(url, e);
         }
@@ -115,13 +113,12 @@ final class S3Storage implements Storage {
     public Optional<String> findLaterSegment(String after) throws IOException {
         try {
             return client
-                    .listObjectsV2(
-                            request ->
-                                    request.bucket(url.bucket())
-                                            .prefix(url.prefix())
-                                            .delimiter("/")
-                                            .startAfter(url.prefix() + after)
-                                            .maxKeys(2))
+                    .listObjectsV2(request ->
+                            request.bucket(url.bucket())
+                                    .prefix(url.prefix())
+                                    .delimiter("/")
+                                    .startAfter(url.prefix() + after)
+                                    .maxKeys(2))
                     .contents()
                     .reversed()
                     .stream()
@@ -152,12 +149,11 @@ final class S3Storage implements Storage {
     }
 
     private Iterable<ListObjectsV2Response> pages(String after) {
-        return client.listObjectsV2Paginator(
-                request ->
-                        request.bucket(url.bucket())
-                                .prefix(url.prefix())
-                                .delimiter("/")
-                                .startAfter(after.isEmpty() ? null : url.prefix() + after));
+        return client.listObjectsV2Paginator(request ->
+                request.bucket(url.bucket())
+                        .prefix(url.prefix())
+                        .delimiter("/")
+                        .startAfter(after.isEmpty() ? null : url.prefix() + after));
     }
 
     @Override

@@ -60,18 +60,12 @@ record SealRequest(StoreKey key) {
      */
     void respond(long offSite, String problem) {
         findOpen()
-                .ifPresent(
-                        request -> {
-                            if (offSite >= request.modified().value()) {
-                                var _ = key.replace(request.modified(), DONE, LeaseId.NONE);
-                            } else if (!problem.isEmpty()
-                                    && request.value().toUtf8().equals(PENDING)) {
-                                var _ =
-                                        key.replace(
-                                                request.modified(),
-                                                FAILING + problem,
-                                                LeaseId.NONE);
-                            }
-                        });
+                .ifPresent(request -> {
+                    if (offSite >= request.modified().value()) {
+                        var _ = key.replace(request.modified(), DONE, LeaseId.NONE);
+                    } else if (!problem.isEmpty() && request.value().toUtf8().equals(PENDING)) {
+                        var _ = key.replace(request.modified(), FAILING + problem, LeaseId.NONE);
+                    }
+                });
     }
 }

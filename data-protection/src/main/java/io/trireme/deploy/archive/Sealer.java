@@ -76,12 +76,9 @@ final class Sealer {
         if (!reason.isEmpty()) {
             throw new IOException(reason);
         }
-        return key.orElseThrow(
-                () ->
-                        new IOException(
-                                "the recovery key "
-                                        + RecoveryKey.file(config.pkiDir())
-                                        + " is missing"));
+        return key.orElseThrow(() ->
+                new IOException(
+                        "the recovery key " + RecoveryKey.file(config.pkiDir()) + " is missing"));
     }
 
     /**

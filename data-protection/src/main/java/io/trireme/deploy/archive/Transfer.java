@@ -213,10 +213,8 @@ final class Transfer {
         ArchiveFile current =
                 own.secretsForRestore(first).stream()
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new IOException(
-                                                "this server's archive has no sealed secrets"));
+                        .orElseThrow(() ->
+                                new IOException("this server's archive has no sealed secrets"));
         var sent = new ArrayList<>(List.of(sendSecrets(current, first, key)));
         for (ArchiveFile later : own.all(ArchiveFile.Kind.SECRETS)) {
             if (later.last() > current.last() && later.last() <= last) {

@@ -137,12 +137,11 @@ final class Uploader implements AutoCloseable {
 
     Optional<String> findWarning() {
         return transfer.flatMap(held -> held.remote().findOrigin())
-                .flatMap(
-                        origin ->
-                                origin.findWarning(
-                                        "the off-site archive",
-                                        parts.clock().instant(),
-                                        Duration.ofNanos(System.nanoTime() - createdNanos)));
+                .flatMap(origin ->
+                        origin.findWarning(
+                                "the off-site archive",
+                                parts.clock().instant(),
+                                Duration.ofNanos(System.nanoTime() - createdNanos)));
     }
 
     /** The URLs of the off-site archive's predecessors, which an operator may have deleted. */

@@ -120,10 +120,8 @@ record UploaderClaim(String clusterId, String directory, Optional<Origin> origin
                     Catalog catalog = source.newestChain();
                     continuity
                             .findDeparture(source, catalog)
-                            .ifPresent(
-                                    how ->
-                                            found.add(
-                                                    new Former(name, catalog.lastRevision(), how)));
+                            .ifPresent(how ->
+                                    found.add(new Former(name, catalog.lastRevision(), how)));
                 } catch (IOException e) {
                     // Another cluster's files must not stop the uploads.
                     log.atWarn()

@@ -66,11 +66,8 @@ record BackupData(
     List<EncryptionKey> select(List<EncryptionKey> given) {
         Stream<EncryptionKey> nearby =
                 keyring.keyFiles().stream()
-                        .flatMap(
-                                old ->
-                                        Stream.of(
-                                                old,
-                                                EncryptionKey.besideLocalCluster(old.getParent())))
+                        .flatMap(old ->
+                                Stream.of(old, EncryptionKey.besideLocalCluster(old.getParent())))
                         .flatMap(BackupData::readIfPossible);
         List<String> needed = neededKeys();
         return Stream.concat(given.stream(), nearby)

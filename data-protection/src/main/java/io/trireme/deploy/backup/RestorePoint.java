@@ -149,10 +149,8 @@ public final class RestorePoint {
                 data,
                 Optional.of(secrets),
                 secrets.findRecoveryKey()
-                        .map(
-                                own ->
-                                        RestoredKey.plan(
-                                                own, secrets.retiredKeys(), given, newestKeyId)),
+                        .map(own ->
+                                RestoredKey.plan(own, secrets.retiredKeys(), given, newestKeyId)),
                 secrets.shared().encryptionKeys(),
                 false);
     }
@@ -254,10 +252,8 @@ public final class RestorePoint {
         }
         lostFiles()
                 .values()
-                .forEach(
-                        why ->
-                                warnings.add(
-                                        "the backup lacks a file, so set its key again: " + why));
+                .forEach(why ->
+                        warnings.add("the backup lacks a file, so set its key again: " + why));
         return warnings;
     }
 

@@ -246,10 +246,8 @@ public final class ScheduledBackups implements MetricSource, StatusSource, AutoC
                 config.backups()
                         .archive()
                         .offSite()
-                        .filter(
-                                url ->
-                                        !(url instanceof ArchiveUrl.Directory(Path path))
-                                                || isApart(path))
+                        .filter(url ->
+                                !(url instanceof ArchiveUrl.Directory(Path path)) || isApart(path))
                         .isPresent();
     }
 

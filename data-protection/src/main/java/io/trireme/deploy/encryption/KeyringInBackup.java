@@ -69,11 +69,10 @@ public final class KeyringInBackup {
     private Codec codec(List<EncryptionKey> keys, Optional<String> providerConfig) {
         return new Codec(
                         providerConfig
-                                .map(
-                                        text ->
-                                                ProviderConfig.parse(
-                                                        text.getBytes(UTF_8),
-                                                        EncryptionSettings.PROVIDER_CONFIG))
+                                .map(text ->
+                                        ProviderConfig.parse(
+                                                text.getBytes(UTF_8),
+                                                EncryptionSettings.PROVIDER_CONFIG))
                                 .orElse(ProviderConfig.NONE))
                 .with(keyring, Revision.INITIAL, keys);
     }

@@ -206,11 +206,10 @@ final class Rotation {
         return keyring.wrappingKeys().stream()
                 .findFirst()
                 .flatMap(this::findOwn)
-                .or(
-                        () ->
-                                keys.keys().reversed().stream()
-                                        .filter(key -> agreement.lacking(key.id()).isEmpty())
-                                        .findFirst());
+                .or(() ->
+                        keys.keys().reversed().stream()
+                                .filter(key -> agreement.lacking(key.id()).isEmpty())
+                                .findFirst());
     }
 
     private Optional<EncryptionKey> findOwn(String id) {

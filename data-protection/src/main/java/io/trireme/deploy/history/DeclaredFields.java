@@ -67,9 +67,7 @@ final class DeclaredFields {
     private static boolean declaresStatus(JsonNode object) {
         return object.at("/metadata/managedFields")
                 .valueStream()
-                .anyMatch(
-                        entry ->
-                                !entry.has("subresource")
-                                        && entry.path("fieldsV1").has("f:status"));
+                .anyMatch(entry ->
+                        !entry.has("subresource") && entry.path("fieldsV1").has("f:status"));
     }
 }

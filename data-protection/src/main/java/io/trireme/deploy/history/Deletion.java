@@ -28,11 +28,10 @@ record Deletion(Revision began, Instant time) {
             Optional<Revision> incarnation = change.entry().map(KeyValue::created);
             boolean deleting =
                     change.entry()
-                            .map(
-                                    entry ->
-                                            Json.parse(entry.value().array())
-                                                    .path("metadata")
-                                                    .has("deletionTimestamp"))
+                            .map(entry ->
+                                    Json.parse(entry.value().array())
+                                            .path("metadata")
+                                            .has("deletionTimestamp"))
                             .orElse(true);
             // A gap may hide the end of one deletion and the next creation.
             boolean continues =

@@ -37,11 +37,9 @@ final class FieldManagers {
                 Comparator.comparing((JsonNode entry) -> !old.contains(entry))
                         .thenComparing(FieldManagers::time);
         return entries(after)
-                .filter(
-                        entry ->
-                                change.touches(entry.path("fieldsV1"))
-                                        || (!old.contains(entry)
-                                                && time(entry).compareTo(newest) > 0))
+                .filter(entry ->
+                        change.touches(entry.path("fieldsV1"))
+                                || (!old.contains(entry) && time(entry).compareTo(newest) > 0))
                 .max(likelihood)
                 .map(entry -> entry.path("manager").asString(""))
                 .orElse("");

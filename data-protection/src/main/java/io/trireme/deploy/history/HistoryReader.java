@@ -217,11 +217,9 @@ record HistoryReader(ChangeHistory history, Permissions permissions) {
 
     ChangeList list(Optional<Kinds.Kind> kind, HistoryQuery query) throws IOException {
         KeyRange keys =
-                kind.map(
-                                one ->
-                                        StorageKeys.prefix(
-                                                one.stored(),
-                                                one.namespaced() ? query.namespace() : ""))
+                kind.map(one ->
+                                StorageKeys.prefix(
+                                        one.stored(), one.namespaced() ? query.namespace() : ""))
                         .map(prefix -> KeyRange.prefix(Bytes.utf8(prefix)))
                         .orElse(ObjectId.ALL);
         var listing = new Listing();
@@ -231,10 +229,8 @@ record HistoryReader(ChangeHistory history, Permissions permissions) {
                 change -> {
                     if (!query.deleted() || change.entry().isEmpty()) {
                         ObjectId.find(change.key())
-                                .filter(
-                                        object ->
-                                                kind.isPresent()
-                                                        || isListed(object, query.namespace()))
+                                .filter(object ->
+                                        kind.isPresent() || isListed(object, query.namespace()))
                                 .ifPresent(object -> listing.add(object, change, query.limit()));
                     }
                     return true;

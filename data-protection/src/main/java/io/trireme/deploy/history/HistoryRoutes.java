@@ -136,11 +136,10 @@ public final class HistoryRoutes {
             planner.write(
                     outline,
                     line ->
-                            turn.send(
-                                    () -> {
-                                        client.write(line);
-                                        client.flush();
-                                    }));
+                            turn.send(() -> {
+                                client.write(line);
+                                client.flush();
+                            }));
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }

@@ -79,14 +79,13 @@ public final class HistoryText {
         }
         String format =
                 IntStream.range(0, rows.getFirst().size() - 1)
-                        .mapToObj(
-                                column ->
-                                        "%-"
-                                                + rows.stream()
-                                                        .mapToInt(row -> row.get(column).length())
-                                                        .max()
-                                                        .orElseThrow()
-                                                + "s  ")
+                        .mapToObj(column ->
+                                "%-"
+                                        + rows.stream()
+                                                .mapToInt(row -> row.get(column).length())
+                                                .max()
+                                                .orElseThrow()
+                                        + "s  ")
                         .collect(Collectors.joining("", "", "%s"));
         text.append('\n');
         rows.forEach(row -> text.append(printable(format.formatted(row.toArray()))).append('\n'));
@@ -103,13 +102,10 @@ public final class HistoryText {
                                         + ", when the archive begins.\n");
         archive.gaps().stream()
                 .filter(gap -> gap.to().isAfter(since))
-                .forEach(
-                        gap ->
-                                text.append(
-                                        "Those from %s to %s are missing.\n"
-                                                .formatted(
-                                                        time(gap.from(), zone),
-                                                        time(gap.to(), zone))));
+                .forEach(gap ->
+                        text.append(
+                                "Those from %s to %s are missing.\n"
+                                        .formatted(time(gap.from(), zone), time(gap.to(), zone))));
         return text.toString();
     }
 

@@ -71,9 +71,8 @@ final class Kinds {
                 definitions.stream()
                         .filter(one -> one.verbs().contains("watch"))
                         .sorted(
-                                Comparator.comparing(
-                                                (ResourceDefinition one) ->
-                                                        one.custom().isPresent())
+                                Comparator.comparing((ResourceDefinition one) ->
+                                                one.custom().isPresent())
                                         .thenComparing(one -> !one.kind().group().isEmpty()))
                         .map(Kinds::of)
                         .toList();
@@ -95,15 +94,14 @@ final class Kinds {
      */
     Kind require(String text) throws IOException {
         return find(kind -> kind.matches(text))
-                .orElseThrow(
-                        () ->
-                                new ApiStatusException(
-                                        ApiStatus.bare(
-                                                404,
-                                                "NotFound",
-                                                "neither the server nor its archive has a resource type \""
-                                                        + text
-                                                        + '"')));
+                .orElseThrow(() ->
+                        new ApiStatusException(
+                                ApiStatus.bare(
+                                        404,
+                                        "NotFound",
+                                        "neither the server nor its archive has a resource type \""
+                                                + text
+                                                + '"')));
     }
 
     /** Returns the kind of an owner reference, in the version that is preferred now. */

@@ -142,10 +142,9 @@ final class Manifests {
     private static boolean isFinishedJob(JsonNode job) {
         return job.at("/status/conditions")
                 .valueStream()
-                .anyMatch(
-                        condition ->
-                                JOB_ENDS.contains(condition.path("type").asString(""))
-                                        && condition.path("status").asString("").equals("True"));
+                .anyMatch(condition ->
+                        JOB_ENDS.contains(condition.path("type").asString(""))
+                                && condition.path("status").asString("").equals("True"));
     }
 
     /** Whether a finished Job's {@code ttlSecondsAfterFinished} has passed. */
@@ -158,11 +157,10 @@ final class Manifests {
                         .filter(one -> one.path("status").asString("").equals("True"))
                         .map(one -> one.path("lastTransitionTime"))
                         .filter(JsonNode::isString)
-                        .anyMatch(
-                                end ->
-                                        Instant.parse(end.asString())
-                                                .plusSeconds(ttl.asLong())
-                                                .isBefore(now));
+                        .anyMatch(end ->
+                                Instant.parse(end.asString())
+                                        .plusSeconds(ttl.asLong())
+                                        .isBefore(now));
     }
 
     /** The status of a Job with progress, without the pods that no longer exist. */
@@ -255,13 +253,12 @@ final class Manifests {
     private static JsonNode withOwners(JsonNode entry, Map<String, String> owners) {
         JsonNode copy = entry.deepCopy();
         if (copy.at("/fieldsV1/f:metadata/f:ownerReferences") instanceof ObjectNode references) {
-            owners.forEach(
-                    (former, now) -> {
-                        JsonNode fields = references.remove("k:{\"uid\":\"" + former + "\"}");
-                        if (fields != null) {
-                            references.set("k:{\"uid\":\"" + now + "\"}", fields);
-                        }
-                    });
+            owners.forEach((former, now) -> {
+                JsonNode fields = references.remove("k:{\"uid\":\"" + former + "\"}");
+                if (fields != null) {
+                    references.set("k:{\"uid\":\"" + now + "\"}", fields);
+                }
+            });
         }
         return copy;
     }

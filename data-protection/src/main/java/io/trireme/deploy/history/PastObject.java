@@ -45,12 +45,11 @@ record PastObject(
                 object.at("/metadata/uid").asString(""),
                 object.at("/metadata/ownerReferences")
                         .valueStream()
-                        .map(
-                                one ->
-                                        new Owner(
-                                                one.path("uid").asString(""),
-                                                one.path("apiVersion").asString(""),
-                                                one.path("kind").asString("")))
+                        .map(one ->
+                                new Owner(
+                                        one.path("uid").asString(""),
+                                        one.path("apiVersion").asString(""),
+                                        one.path("kind").asString("")))
                         .toList(),
                 id.is("persistentvolumeclaims") ? object.at("/spec/volumeName").asString("") : "",
                 id.is("persistentvolumes") ? VolumeData.claimOf(object) : "",

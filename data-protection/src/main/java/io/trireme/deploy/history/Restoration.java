@@ -112,11 +112,8 @@ record Restoration(HistoryClient api, UndeletePlan.Step step, Consumer<String> r
                         .filter(step.ownerPaths()::containsKey);
         return workload.isPresent()
                 && api.find(step.ownerPaths().get(workload.get()))
-                        .filter(
-                                live ->
-                                        !live.at("/metadata/uid")
-                                                .asString("")
-                                                .equals(workload.get()))
+                        .filter(live ->
+                                !live.at("/metadata/uid").asString("").equals(workload.get()))
                         .filter(live -> !live.path("metadata").has("deletionTimestamp"))
                         .filter(live -> !Manifests.isUnfinished(live))
                         .isPresent();
@@ -219,9 +216,8 @@ record Restoration(HistoryClient api, UndeletePlan.Step step, Consumer<String> r
             api.find(owner.getValue())
                     .map(live -> live.path("metadata"))
                     .filter(metadata -> !metadata.has("deletionTimestamp"))
-                    .ifPresent(
-                            metadata ->
-                                    uids.put(owner.getKey(), metadata.path("uid").asString("")));
+                    .ifPresent(metadata ->
+                            uids.put(owner.getKey(), metadata.path("uid").asString("")));
         }
         return uids;
     }
@@ -235,12 +231,10 @@ record Restoration(HistoryClient api, UndeletePlan.Step step, Consumer<String> r
             boolean taken =
                     references
                             .valueStream()
-                            .anyMatch(
-                                    one ->
-                                            one.path("uid").asString("").equals(uid)
-                                                    || (one.path("controller").asBoolean(false)
-                                                            && former.path("controller")
-                                                                    .asBoolean(false)));
+                            .anyMatch(one ->
+                                    one.path("uid").asString("").equals(uid)
+                                            || (one.path("controller").asBoolean(false)
+                                                    && former.path("controller").asBoolean(false)));
             if (uid != null && !taken) {
                 references.add(((ObjectNode) former.deepCopy()).put("uid", uid));
             }

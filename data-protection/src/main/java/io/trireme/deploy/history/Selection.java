@@ -77,11 +77,10 @@ record Selection(List<PastObject> restored, Map<PastObject, String> left) {
             byId.put(object.id(), object);
             byUid.put(object.uid(), object);
             object.owners()
-                    .forEach(
-                            owner ->
-                                    dependents
-                                            .computeIfAbsent(owner.uid(), _ -> new ArrayList<>())
-                                            .add(object));
+                    .forEach(owner ->
+                            dependents
+                                    .computeIfAbsent(owner.uid(), _ -> new ArrayList<>())
+                                    .add(object));
         }
         var members = new LinkedHashSet<>(List.of(target));
         state.stream().filter(object -> contains(target.id(), object.id())).forEach(members::add);

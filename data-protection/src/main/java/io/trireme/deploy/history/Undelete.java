@@ -141,11 +141,10 @@ public final class Undelete {
                 .map(Finding::item)
                 .forEach(terminating::add);
         // The deletion may still reach a survivor, so it is read again afterwards.
-        findings.replaceAll(
-                one ->
-                        underway && one.survives()
-                                ? new Finding(one.item(), Restoration.Need.WAIT, true, WAITS)
-                                : one);
+        findings.replaceAll(one ->
+                underway && one.survives()
+                        ? new Finding(one.item(), Restoration.Need.WAIT, true, WAITS)
+                        : one);
         findings.forEach(this::schedule);
         requireNamespaces(findings.getFirst().item());
         findings.forEach(one -> print(one.need().word(), one.item().label(), one.detail()));

@@ -122,14 +122,13 @@ record UndeletePlanner(
                     found.filter(id -> id.is("namespaces"))
                             .ifPresent(id -> namespaceUids.put(id.name(), uid(entry)));
                     found.filter(id -> mayBelong(target, id, entry))
-                            .ifPresent(
-                                    id -> {
-                                        JsonNode object = Json.parse(entry.value().array());
-                                        state.add(PastObject.of(id, object));
-                                        if (id.equals(target)) {
-                                            check(target, object, notes);
-                                        }
-                                    });
+                            .ifPresent(id -> {
+                                JsonNode object = Json.parse(entry.value().array());
+                                state.add(PastObject.of(id, object));
+                                if (id.equals(target)) {
+                                    check(target, object, notes);
+                                }
+                            });
                     return state.size() <= OBJECTS_MAX;
                 });
         if (state.size() > OBJECTS_MAX) {
@@ -230,14 +229,11 @@ record UndeletePlanner(
         var ownerPaths = new TreeMap<String, String>();
         for (JsonNode owner : object.at("/metadata/ownerReferences")) {
             kinds.findOwner(owner.path("apiVersion").asString(""), owner.path("kind").asString(""))
-                    .ifPresent(
-                            kind ->
-                                    ownerPaths.put(
-                                            owner.path("uid").asString(""),
-                                            kind.object(
-                                                            id.namespace(),
-                                                            owner.path("name").asString(""))
-                                                    .path(kind.version().toString())));
+                    .ifPresent(kind ->
+                            ownerPaths.put(
+                                    owner.path("uid").asString(""),
+                                    kind.object(id.namespace(), owner.path("name").asString(""))
+                                            .path(kind.version().toString())));
         }
         VolumeData data =
                 id.is("persistentvolumes") ? VolumeData.of(object, live) : VolumeData.UNTOUCHED;
@@ -254,14 +250,13 @@ record UndeletePlanner(
 
     private static List<UndeletePlan.Left> counted(Map<PastObject, String> left) {
         var counts = new TreeMap<String, UndeletePlan.Left>();
-        left.forEach(
-                (object, reason) -> {
-                    String resource = object.id().resource().toString();
-                    counts.merge(
-                            reason + resource,
-                            new UndeletePlan.Left(resource, 1, reason),
-                            (sum, _) -> new UndeletePlan.Left(resource, sum.count() + 1, reason));
-                });
+        left.forEach((object, reason) -> {
+            String resource = object.id().resource().toString();
+            counts.merge(
+                    reason + resource,
+                    new UndeletePlan.Left(resource, 1, reason),
+                    (sum, _) -> new UndeletePlan.Left(resource, sum.count() + 1, reason));
+        });
         return List.copyOf(counts.values());
     }
 

@@ -60,11 +60,10 @@ record VolumeData(boolean lost, String note) {
                         .asString("");
         String list =
                 live.find(new GroupResource("", "nodes"), "", node)
-                        .map(
-                                found ->
-                                        found.at("/metadata/annotations")
-                                                .path(LocalVolumeProtocol.DELETED)
-                                                .asString(""))
+                        .map(found ->
+                                found.at("/metadata/annotations")
+                                        .path(LocalVolumeProtocol.DELETED)
+                                        .asString(""))
                         .orElse("");
         var kept =
                 LocalVolumeProtocol.parse(

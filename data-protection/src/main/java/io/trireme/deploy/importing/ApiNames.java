@@ -32,15 +32,14 @@ record ApiNames(List<String> shared, SortedMap<String, List<String>> byNode) {
                 .map(name -> canonical(name.strip()))
                 .distinct()
                 .filter(name -> !isBuiltIn(name) && !name.equals(facts.apiServiceIp))
-                .forEach(
-                        name -> {
-                            String node = facts.nodesByAddress.get(name);
-                            if (node == null) {
-                                shared.add(name);
-                            } else {
-                                byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(name);
-                            }
-                        });
+                .forEach(name -> {
+                    String node = facts.nodesByAddress.get(name);
+                    if (node == null) {
+                        shared.add(name);
+                    } else {
+                        byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(name);
+                    }
+                });
         return new ApiNames(List.copyOf(shared), byNode);
     }
 

@@ -116,13 +116,8 @@ final class ClusterFacts {
                     observeEndpoint(data(tree, "kubeconfig.conf"));
             case "configmaps kube-system/kubelet-config" ->
                     KubeletSettings.flatten(data(tree, "kubelet"))
-                            .forEach(
-                                    (name, value) ->
-                                            flags.add(
-                                                    OldFlags.KUBELET,
-                                                    "kubelet-config",
-                                                    name,
-                                                    value));
+                            .forEach((name, value) ->
+                                    flags.add(OldFlags.KUBELET, "kubelet-config", name, value));
             case "configmaps kube-system/kubeadm-config" -> {
                 hasKubeadmConfig = true;
                 kubeadmPodRange =
@@ -149,10 +144,9 @@ final class ClusterFacts {
     private void observeDaemonSet(ImportedObject daemonSet) {
         hasNetworkPlugin |=
                 Fields.objects(daemonSet.podSpec(), "volumes").stream()
-                        .anyMatch(
-                                volume ->
-                                        Fields.text(volume, "hostPath", "path")
-                                                .matches(".*/cni/net\\.d/?"));
+                        .anyMatch(volume ->
+                                Fields.text(volume, "hostPath", "path")
+                                        .matches(".*/cni/net\\.d/?"));
         hasCilium |= daemonSet.name().equals("cilium");
         K3sObjects.findBalancedService(daemonSet).ifPresent(balancedServices::add);
     }
@@ -164,11 +158,9 @@ final class ClusterFacts {
         } else if (!Fields.flag(pod.podSpec(), "hostNetwork")) {
             Fields.objects(pod.tree(), "status", "podIPs").stream()
                     .flatMap(one -> IpAddress.find(Fields.text(one, "ip")).stream())
-                    .forEach(
-                            ip ->
-                                    podIpsBySubnet.putIfAbsent(
-                                            new IpRange(ip, ip.isV4() ? 24 : 64, false).masked(),
-                                            ip));
+                    .forEach(ip ->
+                            podIpsBySubnet.putIfAbsent(
+                                    new IpRange(ip, ip.isV4() ? 24 : 64, false).masked(), ip));
         }
     }
 

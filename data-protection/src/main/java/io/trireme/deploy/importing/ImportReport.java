@@ -40,15 +40,14 @@ public record ImportReport(
                 "--tls-san=",
                 settings.apiNames());
         settings.nodeApiNames()
-                .forEach(
-                        (node, names) ->
-                                options(
-                                        lines,
-                                        "A server on the machine of "
-                                                + node
-                                                + " needs these names, which `init --import` adds there:",
-                                        "--tls-san=",
-                                        names));
+                .forEach((node, names) ->
+                        options(
+                                lines,
+                                "A server on the machine of "
+                                        + node
+                                        + " needs these names, which `init --import` adds there:",
+                                "--tls-san=",
+                                names));
         options(
                 lines,
                 "allowed-destinations needs these networks, which `init --import` adds:",

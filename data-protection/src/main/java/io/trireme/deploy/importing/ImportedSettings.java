@@ -38,12 +38,11 @@ public record ImportedSettings(
     public List<String> certificateNames(List<String> machine, List<String> added) {
         var names = new LinkedHashSet<>(added);
         names.addAll(apiNames);
-        nodeApiNames.forEach(
-                (node, own) -> {
-                    if (machine.contains(node) || own.stream().anyMatch(machine::contains)) {
-                        names.addAll(own);
-                    }
-                });
+        nodeApiNames.forEach((node, own) -> {
+            if (machine.contains(node) || own.stream().anyMatch(machine::contains)) {
+                names.addAll(own);
+            }
+        });
         for (String host : endpoints) {
             if (!names.contains(host)) {
                 throw new ConfigException(

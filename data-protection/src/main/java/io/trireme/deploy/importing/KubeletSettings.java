@@ -81,11 +81,8 @@ final class KubeletSettings {
                 value.isArray()
                         ? value.valueStream().map(item -> text(item, operator))
                         : value.propertyStream()
-                                .map(
-                                        item ->
-                                                item.getKey()
-                                                        + operator
-                                                        + text(item.getValue(), operator));
+                                .map(item ->
+                                        item.getKey() + operator + text(item.getValue(), operator));
         return items.collect(Collectors.joining(","));
     }
 }

@@ -39,9 +39,8 @@ final class ObjectChecks {
         checkStorage(object, key, findings.lost);
         if (object.type().matches("(deployments|daemonsets|statefulsets)\\.apps")) {
             Fields.objects(object.podSpec(), "containers")
-                    .forEach(
-                            container ->
-                                    checkContainer(object.path(), container, findings.warnings));
+                    .forEach(container ->
+                            checkContainer(object.path(), container, findings.warnings));
         } else if (object.type().equals("pods")
                 && !object.annotation("kubernetes.io/config.mirror").isEmpty()) {
             findings.warnings.add(
@@ -58,12 +57,11 @@ final class ObjectChecks {
         volumes.flatMap(volume -> volume.propertyNames().stream())
                 .filter(UNSUPPORTED_VOLUMES::contains)
                 .distinct()
-                .forEach(
-                        type ->
-                                lost.add(
-                                        type
-                                                + " volumes; these objects stay, but Trireme does not attach or mount their volumes",
-                                        key));
+                .forEach(type ->
+                        lost.add(
+                                type
+                                        + " volumes; these objects stay, but Trireme does not attach or mount their volumes",
+                                key));
         String provisioner = Fields.text(object.tree(), "provisioner");
         if (object.type().equals("storageclasses.storage.k8s.io")
                 && provisioner.matches("kubernetes\\.io/(?!no-provisioner).*")) {
@@ -85,10 +83,9 @@ final class ObjectChecks {
                             + " cannot verify the agent on a server's machine; give it --kubelet-insecure-tls, or delete it with its APIService to use the built-in metrics server");
         }
         if (Fields.objects(container, "env").stream()
-                .anyMatch(
-                        variable ->
-                                Fields.text(variable, "name").equals("KUBERNETES_SERVICE_PORT")
-                                        && Fields.text(variable, "value").equals("6444"))) {
+                .anyMatch(variable ->
+                        Fields.text(variable, "name").equals("KUBERNETES_SERVICE_PORT")
+                                && Fields.text(variable, "value").equals("6444"))) {
             warnings.add(
                     workload
                             + " calls the API on port 6444, where k3s has a proxy and Trireme has none; first point it at the servers' address");

@@ -77,15 +77,12 @@ final class OldFlags {
             OldControlPlane.COMPONENTS.forEach(program -> addMachine(program, node));
         }
         addCommand(K3S, node, words);
-        environment.forEachEntry(
-                (name, value) ->
-                        add(
-                                K3S,
-                                node,
-                                name.replaceFirst("^K3S_", "")
-                                        .replace('_', '-')
-                                        .toLowerCase(Locale.ROOT),
-                                value.asString("")));
+        environment.forEachEntry((name, value) ->
+                add(
+                        K3S,
+                        node,
+                        name.replaceFirst("^K3S_", "").replace('_', '-').toLowerCase(Locale.ROOT),
+                        value.asString("")));
     }
 
     void add(String program, String machine, String name, String value) {

@@ -113,17 +113,14 @@ record OldNetwork(ClusterFacts facts, boolean k3s, Findings findings) {
         List<String> networks =
                 Stream.concat(
                                 facts.nodeIps.stream()
-                                        .map(
-                                                node ->
-                                                        Map.entry(
-                                                                new IpRange(
-                                                                        node, node.width(), false),
-                                                                node)),
+                                        .map(node ->
+                                                Map.entry(
+                                                        new IpRange(node, node.width(), false),
+                                                        node)),
                                 facts.podIpsBySubnet.entrySet().stream())
-                        .filter(
-                                one ->
-                                        one.getValue().isGlobalUnicast()
-                                                && !holds(server, covering, one.getValue()))
+                        .filter(one ->
+                                one.getValue().isGlobalUnicast()
+                                        && !holds(server, covering, one.getValue()))
                         .map(one -> PrivateNetworks.widen(one.getKey()).toString())
                         .distinct()
                         .sorted()
@@ -131,11 +128,10 @@ record OldNetwork(ClusterFacts facts, boolean k3s, Findings findings) {
         if (!server.containsKey(key)) {
             return networks;
         }
-        networks.forEach(
-                network ->
-                        findings.warnings.add(
-                                "Nodes or pods in %s are outside %s, so their logs and webhooks will fail"
-                                        .formatted(network, key)));
+        networks.forEach(network ->
+                findings.warnings.add(
+                        "Nodes or pods in %s are outside %s, so their logs and webhooks will fail"
+                                .formatted(network, key)));
         return List.of();
     }
 

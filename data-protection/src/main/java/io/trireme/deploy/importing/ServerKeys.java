@@ -23,13 +23,13 @@ record ServerKeys(Path work) {
                 new ConfigText(
                         Path.of("the imported settings"),
                         """
-    name: import
-    cluster-id: import
-    data-dir: %s
-    pki-dir: %s
-    members: {import: "127.0.0.1:2380"}
-    api-bind: 127.0.0.1:6443
-    """
+                        name: import
+                        cluster-id: import
+                        data-dir: %s
+                        pki-dir: %s
+                        members: {import: "127.0.0.1:2380"}
+                        api-bind: 127.0.0.1:6443
+                        """
                                 .formatted(
                                         ConfigText.scalar(work.resolve("store").toString()),
                                         ConfigText.scalar(work.resolve("pki").toString())));

@@ -95,12 +95,11 @@ final class SettingsPlan {
         Optional<String> found =
                 facts.flags
                         .find("cluster-domain")
-                        .or(
-                                () ->
-                                        certificateNames.stream()
-                                                .filter(name -> name.startsWith(SERVICE_NAME))
-                                                .map(name -> name.substring(SERVICE_NAME.length()))
-                                                .findFirst());
+                        .or(() ->
+                                certificateNames.stream()
+                                        .filter(name -> name.startsWith(SERVICE_NAME))
+                                        .map(name -> name.substring(SERVICE_NAME.length()))
+                                        .findFirst());
         if (found.isEmpty()) {
             findings.warnings.add(
                     "the cluster domain is unknown; " + DOMAIN_DEFAULT + " is assumed");
@@ -177,10 +176,8 @@ final class SettingsPlan {
         facts.flags
                 .values(ISSUER)
                 .filter(issuer -> !issuer.equals(server.get(ISSUER)))
-                .forEach(
-                        issuer ->
-                                findings.warnings.add(
-                                        "tokens of the issuer " + issuer + " stop working"));
+                .forEach(issuer ->
+                        findings.warnings.add("tokens of the issuer " + issuer + " stop working"));
         facts.flags
                 .find(AUDIENCES)
                 .or(() -> Optional.of(usual + ",k3s").filter(_ -> k3s))
@@ -210,26 +207,22 @@ final class SettingsPlan {
                     "net.ipv4.ip_forward,net.ipv6.conf.all.forwarding",
                     (own, added) -> own + "," + added);
         }
-        facts.podCapacities.forEach(
-                (node, pods) -> {
-                    if (!pods.isEmpty() && !pods.equals(agent.getOrDefault("max-pods", "110"))) {
-                        findings.warnings.add(
-                                "the Node %s has room for %s pods; join it with its own --agent-arg=--max-pods"
-                                        .formatted(node, pods));
-                    }
-                });
+        facts.podCapacities.forEach((node, pods) -> {
+            if (!pods.isEmpty() && !pods.equals(agent.getOrDefault("max-pods", "110"))) {
+                findings.warnings.add(
+                        "the Node %s has room for %s pods; join it with its own --agent-arg=--max-pods"
+                                .formatted(node, pods));
+            }
+        });
     }
 
     private ApiNames planNames() {
         // Joins and backups leave a server's own name out, so a setting must keep it for the nodes.
         facts.endpoints.stream()
                 .filter(facts.nodesByAddress::containsValue)
-                .forEach(
-                        host ->
-                                server.merge(
-                                        CertificateNames.KEY,
-                                        host,
-                                        (own, added) -> own + "," + added));
+                .forEach(host ->
+                        server.merge(
+                                CertificateNames.KEY, host, (own, added) -> own + "," + added));
         return ApiNames.plan(
                 facts,
                 certificateNames.stream().filter(name -> !isServiceAddress(name, 1)).toList());

@@ -46,10 +46,9 @@ interface Source {
         Optional<EtcdTls> tls =
                 Optional.of(client)
                         .filter(_ -> text.startsWith("https"))
-                        .map(
-                                files ->
-                                        files.require(
-                                                "pass --etcd-cafile, --etcd-certfile and --etcd-keyfile"))
+                        .map(files ->
+                                files.require(
+                                        "pass --etcd-cafile, --etcd-certfile and --etcd-keyfile"))
                         .map(files -> new EtcdTls(files.ca(), files.certificate(), files.key()));
         return (_, action) ->
                 new Read(

@@ -100,10 +100,9 @@ final class ForkTest {
             TestSite.assertContains(reason, server.warnings());
 
             long floor = server.archive.purge().value();
-            TestArchive.await(
-                    () ->
-                            ArchiveStatus.pendingPurge(Map.of("a", server.archive.status()), floor)
-                                    .isEmpty());
+            TestArchive.await(() ->
+                    ArchiveStatus.pendingPurge(Map.of("a", server.archive.status()), floor)
+                            .isEmpty());
             List<String> kept = server.archive.status().formerArchives();
             assertEquals(2, kept.size(), kept::toString);
             for (String archive : kept) {
@@ -159,11 +158,9 @@ final class ForkTest {
         try (var server = site.server("a", snapshot)) {
             server.ahead = Duration.ofHours(-1);
             server.start();
-            TestArchive.await(
-                    () ->
-                            directories().size() == 2
-                                    && !TestArchive.files(directories().getFirst(), "full-")
-                                            .isEmpty());
+            TestArchive.await(() ->
+                    directories().size() == 2
+                            && !TestArchive.files(directories().getFirst(), "full-").isEmpty());
             server.stop();
             for (String prefix : List.of("full-", "changes-")) {
                 for (Path file : TestArchive.files(directories().getFirst(), prefix)) {

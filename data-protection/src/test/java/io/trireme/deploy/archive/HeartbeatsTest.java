@@ -81,13 +81,13 @@ final class HeartbeatsTest {
                 Files.writeString(
                         directory.resolve("providers.yaml"),
                         """
-                apiVersion: apiserver.config.k8s.io/v1
-                kind: EncryptionConfiguration
-                resources:
-                - resources: ["*.*"]
-                  providers:
-                  - aesgcm: {keys: [{name: one, secret: "%s="}]}
-                """
+                        apiVersion: apiserver.config.k8s.io/v1
+                        kind: EncryptionConfiguration
+                        resources:
+                        - resources: ["*.*"]
+                          providers:
+                          - aesgcm: {keys: [{name: one, secret: "%s="}]}
+                        """
                                 .formatted("A".repeat(43)));
         EncryptionKey.addAll(
                 EncryptionKey.file(Files.createDirectories(directory.resolve("pki"))),
@@ -105,8 +105,9 @@ final class HeartbeatsTest {
         IntFunction<String> node =
                 i ->
                         """
-                {"metadata":{"labels":{"time":"%2$d"},"managedFields":[{"time":"%1$d"}]},
-                "status":{"conditions":[{"type":"Ready","lastHeartbeatTime":"%1$d"}]}}"""
+                        {"metadata":{"labels":{"time":"%2$d"},"managedFields":[{"time":"%1$d"}]},
+                        "status":{"conditions":[{"type":"Ready","lastHeartbeatTime":"%1$d"}]}}\
+                        """
                                 .formatted(i, i / 2);
         assertEquals(2, archived("/registry/core/nodes/n", node));
     }
@@ -116,8 +117,9 @@ final class HeartbeatsTest {
         IntFunction<String> endpoints =
                 i ->
                         """
-                {"metadata":{"annotations":{"control-plane.alpha.kubernetes.io/leader":
-                "{\\"renewTime\\":\\"%d\\",\\"holderIdentity\\":\\"%d\\"}"}}}"""
+                        {"metadata":{"annotations":{"control-plane.alpha.kubernetes.io/leader":
+                        "{\\"renewTime\\":\\"%d\\",\\"holderIdentity\\":\\"%d\\"}"}}}\
+                        """
                                 .formatted(i, i / 2);
         assertEquals(2, archived("/registry/core/endpoints/default/e", endpoints));
     }

@@ -202,11 +202,9 @@ final class KeyChangeTest {
             Path file = Files.createDirectory(server.config.pkiDir().resolve("sa.pub"));
             var during = new RestoreTarget.AtRevision(server.put("/k", "during").value());
             assertEquals(List.of("before", "during"), server.values("/k"));
-            TestArchive.await(
-                    () ->
-                            server.warnings()
-                                    .contains(
-                                            "upload of memory is failing: the keys cannot be sealed"));
+            TestArchive.await(() ->
+                    server.warnings()
+                            .contains("upload of memory is failing: the keys cannot be sealed"));
             assertEquals("before", site.restore(TestSite.LATEST, server.key()));
 
             server.stop();
@@ -228,15 +226,14 @@ final class KeyChangeTest {
     private static void awaitRehearsals(
             TestArchive server, BiPredicate<Optional<Instant>, String> expected)
             throws IOException, InterruptedException {
-        TestArchive.await(
-                () -> {
-                    server.ahead = server.ahead.plusSeconds(40);
-                    TestSite.upload(server, "at " + server.ahead);
-                    ArchiveStatus own = server.archive.status();
-                    ArchiveStatus.OffSite offSite = own.offSite().orElseThrow();
-                    return expected.test(own.rehearsed(), own.rehearsalProblem())
-                            && expected.test(offSite.rehearsed(), offSite.rehearsalProblem());
-                });
+        TestArchive.await(() -> {
+            server.ahead = server.ahead.plusSeconds(40);
+            TestSite.upload(server, "at " + server.ahead);
+            ArchiveStatus own = server.archive.status();
+            ArchiveStatus.OffSite offSite = own.offSite().orElseThrow();
+            return expected.test(own.rehearsed(), own.rehearsalProblem())
+                    && expected.test(offSite.rehearsed(), offSite.rehearsalProblem());
+        });
     }
 
     @Test

@@ -305,10 +305,8 @@ final class LocalArchiveTest {
             server.encryption.store().commit(Transaction.put(key, Bytes.utf8("{\"a\":2}")));
             server.delete(key.toUtf8());
             Rotations.begin(server.encryption);
-            TestArchive.await(
-                    () ->
-                            server.isStored(
-                                    "/trireme/encryption/keyring", "\"generation\":2.*ERASING"));
+            TestArchive.await(() ->
+                    server.isStored("/trireme/encryption/keyring", "\"generation\":2.*ERASING"));
         }
         try (var server = new TestArchive(directory, store).start()) {
             assertEquals(List.of("{\"a\":2}", "-"), server.values(key.toUtf8()));
@@ -352,15 +350,9 @@ final class LocalArchiveTest {
                 random.nextBytes(value);
                 server.put("/k", Base64.getEncoder().encodeToString(value));
             }
-            TestArchive.await(
-                    () ->
-                            server.archive
-                                            .history()
-                                            .spans()
-                                            .getFirst()
-                                            .first()
-                                            .isAfter(Revision.INITIAL)
-                                    && server.archive.status().sizeBytes() <= 1 << 20);
+            TestArchive.await(() ->
+                    server.archive.history().spans().getFirst().first().isAfter(Revision.INITIAL)
+                            && server.archive.status().sizeBytes() <= 1 << 20);
         }
     }
 

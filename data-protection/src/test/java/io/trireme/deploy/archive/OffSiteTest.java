@@ -181,13 +181,12 @@ final class OffSiteTest {
             upload(server, "/k", "before");
             Path away = Files.move(offSite, root.resolve("away"));
             Revision during = server.put("/k", "during");
-            TestArchive.await(
-                    () ->
-                            server.archive
-                                    .status()
-                                    .warnings("a", server.clock.instant())
-                                    .toString()
-                                    .contains("there is no directory"));
+            TestArchive.await(() ->
+                    server.archive
+                            .status()
+                            .warnings("a", server.clock.instant())
+                            .toString()
+                            .contains("there is no directory"));
             Files.move(away, offSite);
 
             upload(server, "/k", "after");
@@ -213,13 +212,12 @@ final class OffSiteTest {
             upload(server, "/k", "after");
 
             assertEquals("after", restoredValue(server, LATEST));
-            TestArchive.await(
-                    () ->
-                            server.archive
-                                    .status()
-                                    .warnings("a", server.clock.instant())
-                                    .toString()
-                                    .contains("has a gap"));
+            TestArchive.await(() ->
+                    server.archive
+                            .status()
+                            .warnings("a", server.clock.instant())
+                            .toString()
+                            .contains("has a gap"));
         }
     }
 
@@ -250,10 +248,9 @@ final class OffSiteTest {
             server.put("/k", "new");
 
             long floor = server.archive.purge().value();
-            TestArchive.await(
-                    () ->
-                            ArchiveStatus.pendingPurge(Map.of("a", server.archive.status()), floor)
-                                    .isEmpty());
+            TestArchive.await(() ->
+                    ArchiveStatus.pendingPurge(Map.of("a", server.archive.status()), floor)
+                            .isEmpty());
 
             assertEquals(List.of(), server.values("/k"));
             assertEquals("new", restoredValue(server, LATEST));
@@ -280,10 +277,8 @@ final class OffSiteTest {
             Files.write(files("full-").getFirst(), new byte[100]);
 
             server.ahead = Duration.ofMinutes(31);
-            TestArchive.await(
-                    () ->
-                            server.archive.status().rehearsed().isPresent()
-                                    && files("full-").size() == 2);
+            TestArchive.await(() ->
+                    server.archive.status().rehearsed().isPresent() && files("full-").size() == 2);
 
             assertTrue(
                     server.archive

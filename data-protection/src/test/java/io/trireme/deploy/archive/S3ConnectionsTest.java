@@ -57,11 +57,10 @@ final class S3ConnectionsTest {
                                     "http://ann:p%40ss@127.0.0.1:" + proxy.getLocalPort()),
                             Optional.empty());
             var call =
-                    threads.submit(
-                            () ->
-                                    assertThrows(
-                                            IOException.class,
-                                            connections.createConnection(BUCKET)::connect));
+                    threads.submit(() ->
+                            assertThrows(
+                                    IOException.class,
+                                    connections.createConnection(BUCKET)::connect));
 
             var _ = respond(proxy, "407 Denied\r\nProxy-Authenticate: Basic realm=\"a\"");
             List<String> request = respond(proxy, "502 Bad Gateway");

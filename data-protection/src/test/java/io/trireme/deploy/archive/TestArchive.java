@@ -55,13 +55,13 @@ final class TestArchive implements AutoCloseable {
                 Files.writeString(
                         Files.createDirectories(directory).resolve("server.yaml"),
                         """
-                name: memory
-                cluster-id: memory
-                data-dir: %1$s/data
-                pki-dir: %1$s/pki
-                members: {memory: "127.0.0.1:2380"}
-                api-bind: 127.0.0.1:6443
-                """
+                        name: memory
+                        cluster-id: memory
+                        data-dir: %1$s/data
+                        pki-dir: %1$s/pki
+                        members: {memory: "127.0.0.1:2380"}
+                        api-bind: 127.0.0.1:6443
+                        """
                                 .formatted(directory));
         config = ServerConfig.load(file, List.of(settings));
         Files.writeString(

@@ -46,15 +46,14 @@ record TestSite(Path root) {
             throws IOException, InterruptedException {
         Revision revision = server.put("/k", value);
         Instant time = server.archive.history().spans().getLast().lastTime();
-        TestArchive.await(
-                () ->
-                        server.archive
-                                .status()
-                                .offSite()
-                                .orElseThrow()
-                                .newest()
-                                .filter(newest -> !newest.isBefore(time))
-                                .isPresent());
+        TestArchive.await(() ->
+                server.archive
+                        .status()
+                        .offSite()
+                        .orElseThrow()
+                        .newest()
+                        .filter(newest -> !newest.isBefore(time))
+                        .isPresent());
         return new RestoreTarget.AtRevision(revision.value());
     }
 

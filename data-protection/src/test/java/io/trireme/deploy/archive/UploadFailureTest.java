@@ -138,12 +138,11 @@ final class UploadFailureTest {
             TestSite.upload(server, "before");
             Files.move(site.directory(), site.root().resolve("away"));
 
-            TestArchive.await(
-                    () ->
-                            server.archive
-                                    .sealKeys(Duration.ofMillis(1200))
-                                    .orElseThrow()
-                                    .contains("there is no directory"));
+            TestArchive.await(() ->
+                    server.archive
+                            .sealKeys(Duration.ofMillis(1200))
+                            .orElseThrow()
+                            .contains("there is no directory"));
         }
     }
 
@@ -194,10 +193,9 @@ final class UploadFailureTest {
         Files.createFile(directory.resolve("unfinished"));
 
         try (var server = site.server("a", store, "--archive-url-retention=" + retention).start()) {
-            TestArchive.await(
-                    () ->
-                            server.warnings().contains("is failing")
-                                    && TestArchive.files(directory, "full-").size() == 1);
+            TestArchive.await(() ->
+                    server.warnings().contains("is failing")
+                            && TestArchive.files(directory, "full-").size() == 1);
             assertEquals("new", site.restore(TestSite.LATEST, server.key()));
         }
     }

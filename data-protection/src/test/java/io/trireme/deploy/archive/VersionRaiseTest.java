@@ -86,10 +86,8 @@ final class VersionRaiseTest {
             Revision before = archive(server, "before");
             version = RAISED;
             Revision after = archive(server, "after");
-            TestArchive.await(
-                    () ->
-                            !TestArchive.files(offSite, "trireme-").isEmpty()
-                                    && reaches(offSite, after));
+            TestArchive.await(() ->
+                    !TestArchive.files(offSite, "trireme-").isEmpty() && reaches(offSite, after));
 
             for (Path archive : List.of(server.directory(), offSite)) {
                 assertEquals(ClusterVersion.ARCHIVE, restoredVersion(server, archive, before));

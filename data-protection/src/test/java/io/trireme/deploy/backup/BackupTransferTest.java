@@ -47,13 +47,13 @@ final class BackupTransferTest {
         ClusterPki.openOrCreate(server, Instant.now()).issueServer("a", List.of());
         String text =
                 """
-        name: a
-        cluster-id: memory
-        data-dir: %1$s/store
-        pki-dir: %1$s
-        members: {a: "127.0.0.1:2380"}
-        api-bind: 127.0.0.1:6443
-        """
+                name: a
+                cluster-id: memory
+                data-dir: %1$s/store
+                pki-dir: %1$s
+                members: {a: "127.0.0.1:2380"}
+                api-bind: 127.0.0.1:6443
+                """
                         .formatted(server);
         config =
                 ServerConfig.load(

@@ -77,13 +77,13 @@ final class RestorePointTest {
     private ServerConfig config(Path pkiDir, String... settings) throws IOException {
         String text =
                 """
-    name: %2$s
-    cluster-id: memory
-    data-dir: %1$s/store
-    pki-dir: %1$s
-    members: {%2$s: "192.0.2.%3$d:2380"}
-    api-bind: 0.0.0.0:6443
-    """
+                name: %2$s
+                cluster-id: memory
+                data-dir: %1$s/store
+                pki-dir: %1$s
+                members: {%2$s: "192.0.2.%3$d:2380"}
+                api-bind: 0.0.0.0:6443
+                """
                         .formatted(
                                 pkiDir,
                                 pkiDir.equals(old) ? "old" : "new",
@@ -120,10 +120,10 @@ final class RestorePointTest {
                                 "{\"texts\":{\"token-file\":\"t,u,1\"}}".getBytes(UTF_8));
         return Bytes.utf8(
                 """
-    {"change":"1","time":"2030-01-01T00:00:00Z","settings":{"entries":{
-      "archive-url":{"change":"1","value":"/production"},
-      "token-file":{"change":"1","value":"/t","files":{"keyId":"%s","base64":"%s"}}}}}
-    """
+                {"change":"1","time":"2030-01-01T00:00:00Z","settings":{"entries":{
+                  "archive-url":{"change":"1","value":"/production"},
+                  "token-file":{"change":"1","value":"/t","files":{"keyId":"%s","base64":"%s"}}}}}
+                """
                         .formatted(encryptionKey.id(), Base64.getEncoder().encodeToString(sealed)));
     }
 

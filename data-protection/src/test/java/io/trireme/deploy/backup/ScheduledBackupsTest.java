@@ -45,14 +45,14 @@ final class ScheduledBackupsTest {
                 Files.writeString(
                         root.resolve("server.yaml"),
                         """
-                name: s
-                cluster-id: memory
-                data-dir: %1$s/store
-                pki-dir: %1$s
-                members: {s: "192.0.2.7:2380"}
-                api-bind: 0.0.0.0:6443
-                backup-retention: 2
-                """
+                        name: s
+                        cluster-id: memory
+                        data-dir: %1$s/store
+                        pki-dir: %1$s
+                        members: {s: "192.0.2.7:2380"}
+                        api-bind: 0.0.0.0:6443
+                        backup-retention: 2
+                        """
                                 .formatted(root));
         return ServerConfig.load(file, List.of(overrides));
     }

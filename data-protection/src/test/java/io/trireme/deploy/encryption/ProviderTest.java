@@ -32,12 +32,11 @@ final class ProviderTest {
         Provider provider = provider(algorithm);
         var writes = new ArrayList<Callable<Bytes>>();
         for (int i = 0; i < 500; i++) {
-            writes.add(
-                    () -> {
-                        Bytes stored = provider.encrypt(KEY, PLAIN);
-                        assertEquals(Optional.of(PLAIN), provider.decrypt(KEY, stored));
-                        return stored;
-                    });
+            writes.add(() -> {
+                Bytes stored = provider.encrypt(KEY, PLAIN);
+                assertEquals(Optional.of(PLAIN), provider.decrypt(KEY, stored));
+                return stored;
+            });
         }
 
         var distinct = new HashSet<Bytes>();

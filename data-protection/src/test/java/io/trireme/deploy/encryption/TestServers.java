@@ -210,10 +210,8 @@ final class TestServers {
         public Members members() {
             return new FixedMembers(
                     NAMES.stream()
-                            .map(
-                                    id ->
-                                            new Members.Member(
-                                                    id, id + ":2380", Optional.empty(), false))
+                            .map(id ->
+                                    new Members.Member(id, id + ":2380", Optional.empty(), false))
                             .toList());
         }
     }

@@ -82,10 +82,8 @@ final class FakeHistory implements ChangeHistory {
     public void changes(KeyRange keys, Instant since, Predicate<Change> visitor) {
         var _ =
                 changes.stream()
-                        .filter(
-                                change ->
-                                        keys.contains(change.key())
-                                                && !change.time().isBefore(since))
+                        .filter(change ->
+                                keys.contains(change.key()) && !change.time().isBefore(since))
                         .allMatch(visitor);
     }
 
@@ -93,9 +91,8 @@ final class FakeHistory implements ChangeHistory {
     public void state(KeyRange keys, Revision revision, Predicate<KeyValue> visitor) {
         var state = new TreeMap<Bytes, Optional<KeyValue>>();
         changes.stream()
-                .filter(
-                        change ->
-                                keys.contains(change.key()) && !change.revision().isAfter(revision))
+                .filter(change ->
+                        keys.contains(change.key()) && !change.revision().isAfter(revision))
                 .forEach(change -> state.put(change.key(), change.entry()));
         var _ = state.values().stream().flatMap(Optional::stream).allMatch(visitor);
     }

@@ -15,8 +15,9 @@ final class HistoryClientTest {
     /** A plan as release 0.4.0 sends it, with one of its steps. */
     private static String firstPage(int total) {
         return """
-            {"target":"t","revision":5,"time":"2026-03-01T14:30:07Z","notes":[],"total":%d,"left":[],"complete":true,
-             "steps":[{"resource":"secrets","namespace":"a","name":"s","path":"/s","object":{"type":"x"},"ownerPaths":{},"dataLost":false,"note":""}]}"""
+        {"target":"t","revision":5,"time":"2026-03-01T14:30:07Z","notes":[],"total":%d,"left":[],"complete":true,
+         "steps":[{"resource":"secrets","namespace":"a","name":"s","path":"/s","object":{"type":"x"},"ownerPaths":{},"dataLost":false,"note":""}]}\
+        """
                 .formatted(total);
     }
 

@@ -129,11 +129,10 @@ final class HistoryRoutesTest implements ObjectReader {
     }
 
     private Future<Void> send(ApiReply.Streaming plan, BodySink client) {
-        return threads.submit(
-                () -> {
-                    plan.writer().writeTo(client);
-                    return null;
-                });
+        return threads.submit(() -> {
+            plan.writer().writeTo(client);
+            return null;
+        });
     }
 
     private static final class StalledClient implements BodySink {

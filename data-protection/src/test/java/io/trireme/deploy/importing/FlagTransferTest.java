@@ -77,12 +77,13 @@ final class FlagTransferTest {
                 "kubelet-config",
                 "kubelet",
                 """
-    clusterDNS: [10.9.0.10]
-    maxPods: 250
-    evictionHard: {memory.available: 1Gi, nodefs.available: 5%}
-    imageMinimumGCAge: 0s
-    cpuManagerPolicy: static
-    seccompDefault: true""");
+                clusterDNS: [10.9.0.10]
+                maxPods: 250
+                evictionHard: {memory.available: 1Gi, nodefs.available: 5%}
+                imageMinimumGCAge: 0s
+                cpuManagerPolicy: static
+                seccompDefault: true\
+                """);
 
         assertEquals(
                 List.of(
@@ -103,9 +104,10 @@ final class FlagTransferTest {
         Files.writeString(
                 directory.resolve("admission.yaml"),
                 """
-    \ufeffapiVersion: apiserver.config.k8s.io/v1\r
-    kind: AdmissionConfiguration\r
-    plugins: [{name: EventRateLimit, path: none}, {name: PodSecurity, path: pods.yaml}]""");
+                \ufeffapiVersion: apiserver.config.k8s.io/v1\r
+                kind: AdmissionConfiguration\r
+                plugins: [{name: EventRateLimit, path: none}, {name: PodSecurity, path: pods.yaml}]\
+                """);
         Files.writeString(
                 directory.resolve("pods.yaml"),
                 "{apiVersion: pod-security.admission.config.k8s.io/v1, kind: PodSecurityConfiguration, defaults: {enforce: baseline}}");

@@ -83,13 +83,14 @@ final class K3sObjectsTest {
         add(
                 "apiregistration.k8s.io/apiservices/v1beta1.metrics.k8s.io",
                 """
-    apiVersion: apiregistration.k8s.io/v1
-    kind: APIService
-    metadata:
-      name: v1beta1.metrics.k8s.io
-      annotations:
-        objectset.rio.cattle.io/owner-gvk: k3s.cattle.io/v1, Kind=Addon
-        objectset.rio.cattle.io/owner-name: metrics-apiservice""");
+                apiVersion: apiregistration.k8s.io/v1
+                kind: APIService
+                metadata:
+                  name: v1beta1.metrics.k8s.io
+                  annotations:
+                    objectset.rio.cattle.io/owner-gvk: k3s.cattle.io/v1, Kind=Addon
+                    objectset.rio.cattle.io/owner-name: metrics-apiservice\
+                """);
         add(
                 "k3s.cattle.io/etcdsnapshotfiles/old",
                 "{apiVersion: k3s.cattle.io/v1, kind: ETCDSnapshotFile, metadata: {name: old}}");

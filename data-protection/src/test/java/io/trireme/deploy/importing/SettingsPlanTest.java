@@ -34,7 +34,8 @@ final class SettingsPlanTest {
                   annotations:
                     k3s.io/node-args: '["server","--cluster-init","--cluster-cidr","10.8.0.0/16","--cluster-domain","a.test","--kube-apiserver-arg","audit-policy-file=/a"]'
                 spec: {podCIDRs: [10.8.1.0/24]}
-                status: {addresses: [{address: 192.0.2.1}]}""");
+                status: {addresses: [{address: 192.0.2.1}]}\
+                """);
         old.observe(
                 "networking.k8s.io",
                 "servicecidrs",
@@ -94,7 +95,8 @@ final class SettingsPlanTest {
                 "",
                 "nodes",
                 """
-                metadata: {annotations: {k3s.io/node-args: '["server","--flannel-backend","none"]'}}""");
+                metadata: {annotations: {k3s.io/node-args: '["server","--flannel-backend","none"]'}}\
+                """);
         assertEquals(
                 List.of("--disable=network"), old.plan(true, List.of(), range).agentArguments());
     }

@@ -24,32 +24,33 @@ final class SnapshotParserFuzzTest implements FuzzSuite {
             Map.of(
                     "io.k8s.api.autoscaling.v1.HorizontalPodAutoscaler",
                     """
-        {"apiVersion":"autoscaling/v1","kind":"HorizontalPodAutoscaler","metadata":{"name":"a",
-         "annotations":{"autoscaling.alpha.kubernetes.io/metrics":
-          "[{\\"type\\":\\"Pods\\",\\"pods\\":{\\"targetAverageValue\\":\\"1\\"}}]"}},
-         "spec":{"maxReplicas":2,"targetCPUUtilizationPercentage":50}}""",
+                    {"apiVersion":"autoscaling/v1","kind":"HorizontalPodAutoscaler","metadata":{"name":"a",
+                     "annotations":{"autoscaling.alpha.kubernetes.io/metrics":
+                      "[{\\"type\\":\\"Pods\\",\\"pods\\":{\\"targetAverageValue\\":\\"1\\"}}]"}},
+                     "spec":{"maxReplicas":2,"targetCPUUtilizationPercentage":50}}\
+                    """,
                     "io.k8s.api.policy.v1.PodDisruptionBudget",
                     """
-        {"apiVersion":"policy/v1beta1","kind":"PodDisruptionBudget","metadata":{"name":"a"},
-         "spec":{"minAvailable":"5%","selector":{}}}""",
+                    {"apiVersion":"policy/v1beta1","kind":"PodDisruptionBudget","metadata":{"name":"a"},
+                     "spec":{"minAvailable":"5%","selector":{}}}\
+                    """,
                     "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1beta1.CustomResourceDefinition",
                     """
-        {"apiVersion":"apiextensions.k8s.io/v1beta1","kind":"CustomResourceDefinition",
-         "metadata":{"name":"a"},"spec":{"version":"v1","conversion":{"strategy":"None"},
-         "validation":{"openAPIV3Schema":{"items":{"default":[1],"maximum":2},
-          "additionalProperties":true,"dependencies":{"a":["b"]}}}}}""");
+                    {"apiVersion":"apiextensions.k8s.io/v1beta1","kind":"CustomResourceDefinition",
+                     "metadata":{"name":"a"},"spec":{"version":"v1","conversion":{"strategy":"None"},
+                     "validation":{"openAPIV3Schema":{"items":{"default":[1],"maximum":2},
+                      "additionalProperties":true,"dependencies":{"a":["b"]}}}}}\
+                    """);
 
     @Override
     public List<FuzzTarget> targets(Path directory) throws IOException {
         byte[] database = TestSnapshots.database();
         var values = new ArrayList<byte[]>();
-        OBJECTS.forEach(
-                (definition, text) -> {
-                    byte[] json = text.getBytes(UTF_8);
-                    values.add(json);
-                    values.add(
-                            ObjectMessage.require(definition).write((ObjectNode) Json.parse(json)));
-                });
+        OBJECTS.forEach((definition, text) -> {
+            byte[] json = text.getBytes(UTF_8);
+            values.add(json);
+            values.add(ObjectMessage.require(definition).write((ObjectNode) Json.parse(json)));
+        });
         return List.of(
                 new FuzzTarget(
                         "etcd-snapshot",

@@ -115,7 +115,8 @@ final class StoredValuesTest {
                                 apiVersion: apps/v1
                                 kind: ControllerRevision
                                 metadata: {name: a, ownerReferences: [{apiVersion: apps/v1, kind: DaemonSet}]}
-                                data: {spec: {template: {$patch: replace, %s}}}"""
+                                data: {spec: {template: {$patch: replace, %s}}}\
+                                """
                                         .formatted(pod))
                         .tree();
         assertEquals("Always", set.at("/spec/template/spec/restartPolicy").asString());
@@ -138,7 +139,8 @@ final class StoredValuesTest {
                           preserveUnknownFields: false
                           validation: {openAPIV3Schema: {type: object}}
                           additionalPrinterColumns: [{name: Size, type: integer, JSONPath: .size}]
-                          conversion: {strategy: Webhook, webhookClientConfig: {service: {name: b}}, conversionReviewVersions: [v1]}""");
+                          conversion: {strategy: Webhook, webhookClientConfig: {service: {name: b}}, conversionReviewVersions: [v1]}\
+                        """);
         ObjectNode definition = found.tree();
         assertEquals(List.of(), found.unknownFields());
         assertEquals(

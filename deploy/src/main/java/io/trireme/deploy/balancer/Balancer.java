@@ -280,12 +280,11 @@ public final class Balancer implements AutoCloseable {
     /** What each backend is like, for people. */
     public List<String> describe() {
         return backends.stream()
-                .map(
-                        backend ->
-                                backend.address()
-                                        + (backend.health() == Health.READY
-                                                ? " ready, connections " + backend.connectionCount()
-                                                : " not ready: " + backend.reason()))
+                .map(backend ->
+                        backend.address()
+                                + (backend.health() == Health.READY
+                                        ? " ready, connections " + backend.connectionCount()
+                                        : " not ready: " + backend.reason()))
                 .toList();
     }
 

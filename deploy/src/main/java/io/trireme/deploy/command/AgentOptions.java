@@ -323,18 +323,16 @@ final class AgentOptions {
         if (nodeIps.isEmpty()) {
             return DefaultRoute.address(StandardProtocolFamily.INET)
                     // A join pins an IPv6 address, so this node only waits for DHCP.
-                    .or(
-                            () ->
-                                    isInstalled()
-                                            ? Optional.empty()
-                                            : DefaultRoute.address(StandardProtocolFamily.INET6))
+                    .or(() ->
+                            isInstalled()
+                                    ? Optional.empty()
+                                    : DefaultRoute.address(StandardProtocolFamily.INET6))
                     // Parsing the text drops the interface that Java attaches to IPv6 addresses.
                     .map(found -> InetAddress.ofLiteral(found.getHostAddress().split("%", 2)[0]))
                     .map(List::of)
-                    .orElseThrow(
-                            () ->
-                                    new IOException(
-                                            "this machine has no default route; set --node-ip, or run `trireme set-address ADDRESS`"));
+                    .orElseThrow(() ->
+                            new IOException(
+                                    "this machine has no default route; set --node-ip, or run `trireme set-address ADDRESS`"));
         }
         var addresses =
                 nodeIps.stream().map(text -> address("--node-ip", text)).distinct().toList();
@@ -401,12 +399,11 @@ final class AgentOptions {
         return Stream.of(AgentConfig.Part.values())
                 .filter(part -> part.name().replace('_', '-').equalsIgnoreCase(name))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                invalid(
-                                        "--disable",
-                                        name,
-                                        "kubelet, network, network-policy, proxy, load-balancer, dns or peer-liveness"));
+                .orElseThrow(() ->
+                        invalid(
+                                "--disable",
+                                name,
+                                "kubelet, network, network-policy, proxy, load-balancer, dns or peer-liveness"));
     }
 
     static ConfigException invalid(String option, String value, String expected) {

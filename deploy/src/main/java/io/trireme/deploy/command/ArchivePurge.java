@@ -78,26 +78,18 @@ final class ArchivePurge {
 
     static String describePurge(SortedMap<String, ArchiveStatus> servers, long revision) {
         var text = new StringBuilder();
-        servers.forEach(
-                (name, own) ->
-                        text.append(
-                                own.off().isEmpty()
-                                        ? "Purged the archive of %s before revision %d.\n"
-                                                .formatted(name, revision)
-                                        : "The archive of %s is off, so it was not purged. Delete its old backups, and any earlier archive, from backup-dir.\n"
-                                                .formatted(name)));
+        servers.forEach((name, own) ->
+                text.append(
+                        own.off().isEmpty()
+                                ? "Purged the archive of %s before revision %d.\n"
+                                        .formatted(name, revision)
+                                : "The archive of %s is off, so it was not purged. Delete its old backups, and any earlier archive, from backup-dir.\n"
+                                        .formatted(name)));
         List<String> former =
                 servers.entrySet().stream()
-                        .flatMap(
-                                server ->
-                                        server.getValue().formerArchives().stream()
-                                                .map(
-                                                        place ->
-                                                                "  "
-                                                                        + server.getKey()
-                                                                        + ": "
-                                                                        + place
-                                                                        + "\n"))
+                        .flatMap(server ->
+                                server.getValue().formerArchives().stream()
+                                        .map(place -> "  " + server.getKey() + ": " + place + "\n"))
                         .toList();
         if (!former.isEmpty()) {
             text.append(

@@ -35,15 +35,11 @@ record ArchiveReport(SortedMap<String, ArchiveStatus> servers) {
             throws IOException, InterruptedException {
         var servers =
                 SecretsCommand.responding(reader.read().servers()).stream()
-                        .filter(
-                                server ->
-                                        server.versions()
-                                                .filter(
-                                                        own ->
-                                                                own.server()
-                                                                        >= ClusterVersion.ARCHIVE
-                                                                                .value())
-                                                .isPresent())
+                        .filter(server ->
+                                server.versions()
+                                        .filter(own ->
+                                                own.server() >= ClusterVersion.ARCHIVE.value())
+                                        .isPresent())
                         .toList();
         if (servers.isEmpty()) {
             throw new IOException(

@@ -95,9 +95,8 @@ class BackupCreateCommand implements Callable<Integer> {
     private void saveFromEtcd(EtcdEndpoints etcd, NewFile made, ObjectNode result)
             throws IOException {
         BackupDownload.Source source =
-                etcd.firstAnswer(
-                        (address, tls) ->
-                                BackupDownload.look(address, tls, timeout.orElse(LOOK_LIMIT)));
+                etcd.firstAnswer((address, tls) ->
+                        BackupDownload.look(address, tls, timeout.orElse(LOOK_LIMIT)));
         explain(
                 made.target(),
                 new BackupRoutes.Preview(
@@ -175,12 +174,14 @@ class BackupCreateCommand implements Callable<Integer> {
         out.println(
                 """
                 The cluster keeps running and is not changed. The server that streams the backup
-                needs free disk space for a temporary copy.""");
+                needs free disk space for a temporary copy.\
+                """);
         if (!source.hasLeader()) {
             out.println(
                     """
                     That server has no leader. Without a quorum it saves its local state, and
-                    writes that other members acknowledged may be missing.""");
+                    writes that other members acknowledged may be missing.\
+                    """);
         }
     }
 

@@ -57,21 +57,19 @@ record BackupListing(SortedMap<String, BackupInventory> servers, List<String> wa
         var files = new ArrayList<>(List.of(List.of("SERVER", "TIME", "BYTES", "SECRETS", "FILE")));
         var stretches = new ArrayList<ArchiveSource.Stretch>();
         var offSite = new TreeSet<String>();
-        servers.forEach(
-                (name, own) -> {
-                    own.backups()
-                            .forEach(
-                                    file ->
-                                            files.add(
-                                                    List.of(
-                                                            name,
-                                                            file.time(),
-                                                            Long.toString(file.sizeBytes()),
-                                                            file.secrets() ? "sealed" : "none",
-                                                            file.file())));
-                    stretches.addAll(own.stretches());
-                    own.offSite().ifPresent(offSite::add);
-                });
+        servers.forEach((name, own) -> {
+            own.backups()
+                    .forEach(file ->
+                            files.add(
+                                    List.of(
+                                            name,
+                                            file.time(),
+                                            Long.toString(file.sizeBytes()),
+                                            file.secrets() ? "sealed" : "none",
+                                            file.file())));
+            stretches.addAll(own.stretches());
+            own.offSite().ifPresent(offSite::add);
+        });
         var text =
                 new StringBuilder(
                         files.size() == 1
@@ -81,13 +79,11 @@ record BackupListing(SortedMap<String, BackupInventory> servers, List<String> wa
                 stretches.isEmpty()
                         ? "\nNo server has an archive.\n"
                         : "\nThe servers' archives:\n" + ArchiveListing.table(stretches));
-        offSite.forEach(
-                url ->
-                        text.append(
-                                "\nTo list the off-site archive, run `%s`.\n"
-                                        .formatted(
-                                                CommandHint.of(
-                                                        "backup list " + ShellText.quoted(url)))));
+        offSite.forEach(url ->
+                text.append(
+                        "\nTo list the off-site archive, run `%s`.\n"
+                                .formatted(
+                                        CommandHint.of("backup list " + ShellText.quoted(url)))));
         warnings.forEach(warning -> text.append("warning: " + warning + "\n"));
         return text.toString();
     }

@@ -35,17 +35,16 @@ record BackupStatus(
         var warnings = new ArrayList<>(responses.failures());
         responses
                 .results()
-                .forEach(
-                        (name, own) -> {
-                            archives.put(name, own.archive());
-                            own.schedule().ifPresent(schedule -> schedules.put(name, schedule));
-                            if (own.schedule().filter(BackupRoutes.Schedule::failing).isPresent()) {
-                                warnings.add(
-                                        "the last scheduled backup of "
-                                                + name
-                                                + " failed; its log has the reason");
-                            }
-                        });
+                .forEach((name, own) -> {
+                    archives.put(name, own.archive());
+                    own.schedule().ifPresent(schedule -> schedules.put(name, schedule));
+                    if (own.schedule().filter(BackupRoutes.Schedule::failing).isPresent()) {
+                        warnings.add(
+                                "the last scheduled backup of "
+                                        + name
+                                        + " failed; its log has the reason");
+                    }
+                });
         warnings.addAll(new ArchiveReport(archives).warnings(clock.instant()));
         return new BackupStatus(schedules, archives, warnings);
     }

@@ -134,12 +134,10 @@ public final class CertificatesCommand extends CommandGroup {
             var warnings = new ArrayList<>(responses.failures());
             responses
                     .results()
-                    .forEach(
-                            (name, report) -> {
-                                report.certificates().forEach(row -> rows.add(row.on(name)));
-                                report.warnings()
-                                        .forEach(warning -> warnings.add(name + ": " + warning));
-                            });
+                    .forEach((name, report) -> {
+                        report.certificates().forEach(row -> rows.add(row.on(name)));
+                        report.warnings().forEach(warning -> warnings.add(name + ": " + warning));
+                    });
             return new CertificateReport(
                     rows,
                     responses.results().values().stream()

@@ -330,12 +330,11 @@ final class ClusterTarget {
                 OwnCluster here =
                         defaults.own().stream()
                                 .findFirst()
-                                .orElseThrow(
-                                        () ->
-                                                new ConfigException(
-                                                        "this command needs the files of "
-                                                                + name()
-                                                                + "; run it on a server, or name a local cluster with --dir"));
+                                .orElseThrow(() ->
+                                        new ConfigException(
+                                                "this command needs the files of "
+                                                        + name()
+                                                        + "; run it on a server, or name a local cluster with --dir"));
                 named.orElseThrow().requireOf(here);
                 own = Optional.of(here);
             } catch (IOException e) {

@@ -50,13 +50,10 @@ public final class ConfigCommand extends CommandGroup {
                 key ->
                         ConfigKeys.isClusterWide(key)
                                 && document.settings().stream()
-                                        .anyMatch(
-                                                row ->
-                                                        row.key().equals(key)
-                                                                && !row.source()
-                                                                        .equals(
-                                                                                SettingValue
-                                                                                        .DEFAULT));
+                                        .anyMatch(row ->
+                                                row.key().equals(key)
+                                                        && !row.source()
+                                                                .equals(SettingValue.DEFAULT));
         print(
                 document,
                 named.isEmpty() ? configured.or(_ -> all) : named::contains,
@@ -139,12 +136,11 @@ public final class ConfigCommand extends CommandGroup {
         rows.forEach(row -> table.add(cells(row, rows, document)));
         out().println(rows.isEmpty() ? ifNone : StatusTable.table(table).stripTrailing());
         document.silent()
-                .forEach(
-                        server ->
-                                out().println(
-                                                "warning: "
-                                                        + server
-                                                        + " is unreachable, or too old to report its settings"));
+                .forEach(server ->
+                        out().println(
+                                        "warning: "
+                                                + server
+                                                + " is unreachable, or too old to report its settings"));
         document.problems().forEach(problem -> out().println("warning: " + problem));
         out().flush();
     }
@@ -153,10 +149,9 @@ public final class ConfigCommand extends CommandGroup {
         List<Row> ofKey = rows.stream().filter(other -> other.key().equals(row.key())).toList();
         boolean otherContent =
                 ofKey.stream()
-                        .anyMatch(
-                                other ->
-                                        other.value().equals(row.value())
-                                                && other.variant() != row.variant());
+                        .anyMatch(other ->
+                                other.value().equals(row.value())
+                                        && other.variant() != row.variant());
         return List.of(
                 row.key(),
                 (row.value().isEmpty() ? "-" : SettingsView.shown(row.value()))

@@ -58,11 +58,10 @@ record EtcdEndpoints(String clusterId, SequencedMap<String, HostPort> addresses,
     static EtcdEndpoints of(ServerConfig config) {
         var door =
                 config.etcd()
-                        .orElseThrow(
-                                () ->
-                                        new ConfigException(
-                                                "etcd-bind is missing in the configuration of "
-                                                        + config.name()));
+                        .orElseThrow(() ->
+                                new ConfigException(
+                                        "etcd-bind is missing in the configuration of "
+                                                + config.name()));
         var doors = new LinkedHashMap<String, HostPort>();
         doors.put(config.name(), door.bind().reachedHere());
         Membership.etcdAddresses(config).forEach(doors::putIfAbsent);

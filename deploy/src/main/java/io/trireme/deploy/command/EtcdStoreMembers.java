@@ -106,12 +106,11 @@ record EtcdStoreMembers(EtcdEndpoints endpoints, MembersClient client, Duration 
         var names = new HashMap<Long, String>();
         client.list().forEach(one -> names.put(one.number(), one.member().id()));
         List<MembersClient.Standing> states =
-                endpoints.answers(
-                        (address, tls) -> {
-                            try (var member = MembersClient.open(address, tls, timeout)) {
-                                return member.standing();
-                            }
-                        });
+                endpoints.answers((address, tls) -> {
+                    try (var member = MembersClient.open(address, tls, timeout)) {
+                        return member.standing();
+                    }
+                });
         var applied = new TreeMap<String, Long>();
         states.stream()
                 .filter(one -> names.containsKey(one.number()))

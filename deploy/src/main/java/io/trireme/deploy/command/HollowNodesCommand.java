@@ -131,12 +131,11 @@ public final class HollowNodesCommand implements Callable<Integer> {
         reloading.start();
         // The scale benchmark waits for this message.
         log.atInfo().addKeyValue("nodes", names).log("hollow nodes started");
-        Foreground.run(
-                () -> {
-                    while (!opened.isEmpty()) {
-                        opened.pop().close();
-                    }
-                });
+        Foreground.run(() -> {
+            while (!opened.isEmpty()) {
+                opened.pop().close();
+            }
+        });
         return 0;
     }
 

@@ -106,7 +106,8 @@ public final class ImportCommand implements Callable<Integer> {
                 To create the cluster on this machine, with the options above:
                   sudo trireme init --restore %2$s
                 To look at it in a local cluster:
-                  trireme backup restore %2$s --nodes 0"""
+                  trireme backup restore %2$s --nodes 0\
+                """
                         .formatted(target, files));
     }
 }

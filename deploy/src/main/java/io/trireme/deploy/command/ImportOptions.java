@@ -64,10 +64,9 @@ final class ImportOptions {
             throws IOException {
         var pki =
                 ImportedPki.of(
-                        pkiDir.orElseThrow(
-                                () ->
-                                        new ConfigException(
-                                                "pass --old-pki with kubeadm's /etc/kubernetes/pki or k3s' /var/lib/rancher/k3s/server/tls")));
+                        pkiDir.orElseThrow(() ->
+                                new ConfigException(
+                                        "pass --old-pki with kubeadm's /etc/kubernetes/pki or k3s' /var/lib/rancher/k3s/server/tls")));
         ClientFiles usual = pki.etcdClient();
         var client =
                 new ClientFiles(

@@ -173,19 +173,18 @@ public final class InitCommand implements Callable<Integer> {
 
     private int init(Optional<Restore> restore, Optional<Duration> lifetime)
             throws IOException, InterruptedException {
-        return run.run(
-                machine -> {
-                    MachineSpec own = machineSpec();
-                    if (dryRun) {
-                        return preview(own, new Init(machine, own, restore).plan());
-                    }
-                    Init.JoinCommands join =
-                            imported.isGiven()
-                                    ? imported.init(machine, own, lifetime, run::result)
-                                    : new Init(machine, own, restore).run(lifetime);
-                    String kubeconfig = MachineFiles.SYSTEM.adminKubeconfig().toString();
-                    run.result(
-                            """
+        return run.run(machine -> {
+            MachineSpec own = machineSpec();
+            if (dryRun) {
+                return preview(own, new Init(machine, own, restore).plan());
+            }
+            Init.JoinCommands join =
+                    imported.isGiven()
+                            ? imported.init(machine, own, lifetime, run::result)
+                            : new Init(machine, own, restore).run(lifetime);
+            String kubeconfig = MachineFiles.SYSTEM.adminKubeconfig().toString();
+            run.result(
+                    """
 
                     To use the cluster:
                       export KUBECONFIG=%s
@@ -196,31 +195,30 @@ public final class InitCommand implements Callable<Integer> {
                     To add a worker:
                       %s
 
-                    The tokens %s. Keep them secret: the first gives control of the cluster."""
-                                    .formatted(
-                                            kubeconfig,
-                                            join.server(),
-                                            join.worker(),
-                                            lifetime.isPresent()
-                                                    ? "expire in " + ttl
-                                                    : "do not expire"));
-                    run.result(
-                            "\nCopy "
-                                    + MachineFiles.SYSTEM.recoveryKey()
-                                    + " to a safe place off this machine: a restore from the backups needs it.");
-                    if (restore.isPresent() && !source.isDrill()) {
-                        run.result(
-                                "\nJoin the old cluster's other machines again, or delete their Nodes. A surviving server must first run `trireme leave --force`, with --delete-cluster if it was the only server.");
-                    }
-                    addons.submit(MachineFiles.SYSTEM.serverConfig(), run::result);
-                    return new Report(
-                            own.name(),
-                            own.address(),
-                            kubeconfig,
-                            join.server(),
-                            join.worker(),
-                            run.checkFirstNode(machine));
-                });
+                    The tokens %s. Keep them secret: the first gives control of the cluster.\
+                    """
+                            .formatted(
+                                    kubeconfig,
+                                    join.server(),
+                                    join.worker(),
+                                    lifetime.isPresent() ? "expire in " + ttl : "do not expire"));
+            run.result(
+                    "\nCopy "
+                            + MachineFiles.SYSTEM.recoveryKey()
+                            + " to a safe place off this machine: a restore from the backups needs it.");
+            if (restore.isPresent() && !source.isDrill()) {
+                run.result(
+                        "\nJoin the old cluster's other machines again, or delete their Nodes. A surviving server must first run `trireme leave --force`, with --delete-cluster if it was the only server.");
+            }
+            addons.submit(MachineFiles.SYSTEM.serverConfig(), run::result);
+            return new Report(
+                    own.name(),
+                    own.address(),
+                    kubeconfig,
+                    join.server(),
+                    join.worker(),
+                    run.checkFirstNode(machine));
+        });
     }
 
     /** It prints no token, because its output goes to logs. */

@@ -162,19 +162,16 @@ public final class JoinCommand implements Callable<Integer> {
         return HostPort.parse(bare)
                 .or(() -> HostPort.parse(bare + ":6443"))
                 .or(() -> IpAddress.findStrict(bare).map(ip -> new HostPort(ip.canonical(), 6443)))
-                .filter(
-                        server ->
-                                server.port() > 0
-                                        && (IpAddress.findStrict(server.host()).isPresent()
-                                                || Names.dns1123Subdomain(
-                                                                server.host()
-                                                                        .toLowerCase(Locale.ROOT))
-                                                        .isEmpty()))
-                .orElseThrow(
-                        () ->
-                                new ConfigException(
-                                        "\""
-                                                + text
-                                                + "\" is not a server's address, such as 192.0.2.11:6443"));
+                .filter(server ->
+                        server.port() > 0
+                                && (IpAddress.findStrict(server.host()).isPresent()
+                                        || Names.dns1123Subdomain(
+                                                        server.host().toLowerCase(Locale.ROOT))
+                                                .isEmpty()))
+                .orElseThrow(() ->
+                        new ConfigException(
+                                "\""
+                                        + text
+                                        + "\" is not a server's address, such as 192.0.2.11:6443"));
     }
 }

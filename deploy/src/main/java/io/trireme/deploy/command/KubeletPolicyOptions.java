@@ -212,20 +212,17 @@ final class KubeletPolicyOptions {
 
     private static Amounts amounts(String option, Map<String, String> given) {
         var amounts = new TreeMap<String, Long>();
-        given.forEach(
-                (name, text) -> {
-                    if (!RESERVABLE.contains(name)
-                            || !text.matches("[0-9]{1,15}(\\.[0-9]+)?([mkMGT]|[KMGT]i)?")) {
-                        throw AgentOptions.invalid(
-                                option,
-                                name + "=" + text,
-                                "cpu, memory or ephemeral-storage with a quantity, such as cpu=200m");
-                    }
-                    var quantity = Quantity.parse(text);
-                    amounts.put(
-                            name,
-                            name.equals(Amounts.CPU) ? quantity.milliValue() : quantity.value());
-                });
+        given.forEach((name, text) -> {
+            if (!RESERVABLE.contains(name)
+                    || !text.matches("[0-9]{1,15}(\\.[0-9]+)?([mkMGT]|[KMGT]i)?")) {
+                throw AgentOptions.invalid(
+                        option,
+                        name + "=" + text,
+                        "cpu, memory or ephemeral-storage with a quantity, such as cpu=200m");
+            }
+            var quantity = Quantity.parse(text);
+            amounts.put(name, name.equals(Amounts.CPU) ? quantity.milliValue() : quantity.value());
+        });
         return new Amounts(amounts);
     }
 

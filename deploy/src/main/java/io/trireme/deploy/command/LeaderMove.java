@@ -47,10 +47,9 @@ record LeaderMove(String leader, String successor) {
                 .filter(applied::containsKey)
                 .max(Comparator.comparing(applied::get))
                 .map(successor -> new LeaderMove(leader, successor))
-                .orElseThrow(
-                        () ->
-                                new RejectedException(
-                                        "no other member is reachable from here; name the new leader, one of "
-                                                + voters));
+                .orElseThrow(() ->
+                        new RejectedException(
+                                "no other member is reachable from here; name the new leader, one of "
+                                        + voters));
     }
 }

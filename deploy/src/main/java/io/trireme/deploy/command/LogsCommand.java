@@ -80,11 +80,10 @@ public final class LogsCommand implements Callable<Integer> {
         }
         var layout = cluster.layout();
         return names.stream()
-                .flatMap(
-                        name ->
-                                layout.hasRealNodes() && layout.nodes().contains(name)
-                                        ? ClusterProcesses.namesOf(name).stream()
-                                        : Stream.of(name))
+                .flatMap(name ->
+                        layout.hasRealNodes() && layout.nodes().contains(name)
+                                ? ClusterProcesses.namesOf(name).stream()
+                                : Stream.of(name))
                 .distinct()
                 .toList();
     }

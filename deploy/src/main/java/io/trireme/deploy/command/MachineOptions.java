@@ -80,13 +80,12 @@ final class MachineOptions {
         List<HostPort> servers =
                 serverAddresses.stream()
                         .map(JoinCommand::parseAddress)
-                        .map(
-                                one ->
-                                        new HostPort(
-                                                IpAddress.findStrict(one.host())
-                                                        .map(IpAddress::canonical)
-                                                        .orElse(one.host()),
-                                                one.port()))
+                        .map(one ->
+                                new HostPort(
+                                        IpAddress.findStrict(one.host())
+                                                .map(IpAddress::canonical)
+                                                .orElse(one.host()),
+                                        one.port()))
                         .toList();
         if (servers.stream().distinct().count() < servers.size()) {
             throw new ConfigException("--server-addresses lists a server twice: " + servers);

@@ -45,15 +45,13 @@ record NamedKubeconfig(
                                     url.getHost()
                                             + ":"
                                             + (url.getPort() < 0 ? HTTPS_PORT : url.getPort()))
-                            .filter(
-                                    _ ->
-                                            "https".equals(url.getScheme())
-                                                    && url.getHost() != null
-                                                    && url.getPath().length() <= 1)
-                            .orElseThrow(
-                                    () ->
-                                            new IllegalArgumentException(
-                                                    "the server must be an https:// URL without a path"));
+                            .filter(_ ->
+                                    "https".equals(url.getScheme())
+                                            && url.getHost() != null
+                                            && url.getPath().length() <= 1)
+                            .orElseThrow(() ->
+                                    new IllegalArgumentException(
+                                            "the server must be an https:// URL without a path"));
             return new NamedKubeconfig(
                     source,
                     context,
@@ -95,10 +93,8 @@ record NamedKubeconfig(
             return !context.user().has("as")
                     && context.findIdentity()
                             .map(own -> own.chain().getFirst().getSubjectX500Principal().getName())
-                            .filter(
-                                    subject ->
-                                            List.of(subject.split(","))
-                                                    .contains("O=system:masters"))
+                            .filter(subject ->
+                                    List.of(subject.split(",")).contains("O=system:masters"))
                             .isPresent();
         } catch (IOException | IllegalArgumentException e) {
             throw unusable(source, e);

@@ -108,11 +108,10 @@ final class OperationOptions {
             throws IOException, InterruptedException {
         try {
             var _ =
-                    Retry.call(
-                            () -> {
-                                client.submit(submission);
-                                return submission;
-                            });
+                    Retry.call(() -> {
+                        client.submit(submission);
+                        return submission;
+                    });
         } catch (ClientErrorException e) {
             throw new RejectedException(e.getMessage(), e);
         } catch (IOException e) {

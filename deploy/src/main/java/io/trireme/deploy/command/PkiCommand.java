@@ -128,9 +128,8 @@ public final class PkiCommand implements Callable<Integer> {
                                         ? "create new CAs and keys"
                                         : "keep the CAs, and the certificates that are current"));
         String others = fresh || replaceNames ? "" : " and its earlier names";
-        servers.forEach(
-                (name, addresses) ->
-                        steps.add("certify server " + name + " for " + addresses + others));
+        servers.forEach((name, addresses) ->
+                steps.add("certify server " + name + " for " + addresses + others));
         nodes.forEach(name -> steps.add("certify node " + name));
         steps.add("certify the administrator");
         return steps;

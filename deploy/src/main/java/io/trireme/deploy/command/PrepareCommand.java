@@ -186,14 +186,16 @@ public final class PrepareCommand implements Callable<Integer> {
         if (!withKubeconfig) {
             return """
 
-                    Once the cluster is up, save its recovery key on a server, and copy it to a safe place. A restore from the backups needs it.
-                      sudo trireme secrets save-recovery-key recovery.key""";
+            Once the cluster is up, save its recovery key on a server, and copy it to a safe place. A restore from the backups needs it.
+              sudo trireme secrets save-recovery-key recovery.key\
+            """;
         }
         return """
 
-                Once the cluster is up, get a kubeconfig that trusts only the cluster's own CA, and the recovery key, which a restore from the backups needs:
-                  trireme certificates renew-kubeconfig %2$s --kubeconfig %1$s
-                  trireme secrets save-recovery-key %3$s --kubeconfig %2$s"""
+        Once the cluster is up, get a kubeconfig that trusts only the cluster's own CA, and the recovery key, which a restore from the backups needs:
+          trireme certificates renew-kubeconfig %2$s --kubeconfig %1$s
+          trireme secrets save-recovery-key %3$s --kubeconfig %2$s\
+        """
                 .formatted(
                         ShellText.quoted(path(Output.KUBECONFIG).toString()),
                         ShellText.quoted(directory.resolve("cluster.kubeconfig").toString()),

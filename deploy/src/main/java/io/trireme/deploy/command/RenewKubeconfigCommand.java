@@ -54,10 +54,9 @@ final class RenewKubeconfigCommand implements Callable<Integer> {
         ClusterTarget cluster = parent.cluster();
         NamedKubeconfig old =
                 cluster.findKubeconfig()
-                        .orElseThrow(
-                                () ->
-                                        new ConfigException(
-                                                "name the kubeconfig to renew with --kubeconfig"));
+                        .orElseThrow(() ->
+                                new ConfigException(
+                                        "name the kubeconfig to renew with --kubeconfig"));
         try (var made = NewFile.begin(file);
                 var client = new AdminClient(cluster.endpoint(), AdminClient.TIMEOUT)) {
             var found = client.get(CredentialRoute.PATH, CredentialRoute.Finding.class);
@@ -115,15 +114,14 @@ final class RenewKubeconfigCommand implements Callable<Integer> {
     private static void replaceCertificate(ObjectNode user, AdminClient client)
             throws IOException, InterruptedException {
         var issued =
-                UserCertificate.request(
-                        key ->
-                                client.post(
-                                                CredentialRoute.PATH,
-                                                new CredentialRoute.NewKey(
-                                                        Base64.getEncoder()
-                                                                .encodeToString(key.getEncoded())),
-                                                CredentialRoute.Reissued.class)
-                                        .certificate());
+                UserCertificate.request(key ->
+                        client.post(
+                                        CredentialRoute.PATH,
+                                        new CredentialRoute.NewKey(
+                                                Base64.getEncoder()
+                                                        .encodeToString(key.getEncoded())),
+                                        CredentialRoute.Reissued.class)
+                                .certificate());
         embed(user, "client-certificate", issued.certificate());
         embed(user, "client-key", issued.key());
     }
@@ -167,11 +165,8 @@ final class RenewKubeconfigCommand implements Callable<Integer> {
     /** The file gets its name only after a server has accepted it. */
     private static void write(NewFile made, ObjectNode document)
             throws IOException, InterruptedException {
-        made.write(
-                out ->
-                        out.write(
-                                (document.toPrettyString() + "\n")
-                                        .getBytes(StandardCharsets.UTF_8)));
+        made.write(out ->
+                out.write((document.toPrettyString() + "\n").getBytes(StandardCharsets.UTF_8)));
         var written = NamedKubeconfig.read(List.of(made.part()), Optional.empty());
         try (var client = new AdminClient(written.endpoint(), AdminClient.TIMEOUT)) {
             var _ = client.get(CredentialRoute.PATH, CredentialRoute.Finding.class);

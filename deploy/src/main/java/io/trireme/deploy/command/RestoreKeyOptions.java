@@ -78,11 +78,8 @@ final class RestoreKeyOptions {
     /** The settings that these options give the servers of a local cluster. */
     Map<String, String> settings() {
         var settings = new TreeMap<String, String>();
-        providerConfig.ifPresent(
-                file ->
-                        settings.put(
-                                EncryptionSettings.PROVIDER_CONFIG,
-                                file.toAbsolutePath().toString()));
+        providerConfig.ifPresent(file ->
+                settings.put(EncryptionSettings.PROVIDER_CONFIG, file.toAbsolutePath().toString()));
         if (allowMissing) {
             settings.put(EncryptionSettings.ALLOW_MISSING_KEYS, "true");
         }

@@ -219,10 +219,9 @@ final class RestoreOptions {
             new Founding(config).restore(point, first);
             out.println(
                     "Restored. Do the same on the other servers"
-                            + archive.map(
-                                            _ ->
-                                                    ", with this archive and --to-revision "
-                                                            + point.summary().revision())
+                            + archive.map(_ ->
+                                            ", with this archive and --to-revision "
+                                                    + point.summary().revision())
                                     .orElse("")
                             + ", then start all of them.");
         }
@@ -274,13 +273,12 @@ final class RestoreOptions {
         SortedMap<String, String> lacking = point.settings(config.pkiDir());
         lacking.entrySet().removeAll(config.backups().clusterSettings().entrySet());
         lacking.keySet().removeAll(config.backups().fileSettings().keySet());
-        lacking.forEach(
-                (key, value) ->
-                        BackupText.line(
-                                out,
-                                "warning",
-                                "the old cluster had %s: %s, but %s does not"
-                                        .formatted(key, value, configurationFile)));
+        lacking.forEach((key, value) ->
+                BackupText.line(
+                        out,
+                        "warning",
+                        "the old cluster had %s: %s, but %s does not"
+                                .formatted(key, value, configurationFile)));
     }
 
     /** Says what holds for every restore; false if that is all that was asked for. */

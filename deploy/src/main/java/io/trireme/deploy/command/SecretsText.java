@@ -28,10 +28,8 @@ final class SecretsText {
             BackupText.line(out, "needs", list(status.keys()));
         }
         status.rules()
-                .forEach(
-                        rule ->
-                                BackupText.line(
-                                        out, "rule", rule.resource() + ": " + rule.provider()));
+                .forEach(rule ->
+                        BackupText.line(out, "rule", rule.resource() + ": " + rule.provider()));
         var rows = new ArrayList<List<String>>();
         rows.add(List.of("SERVER", "KEYS", "OLD VALUES"));
         for (var server : status.servers()) {
@@ -70,13 +68,13 @@ final class SecretsText {
         out.printf(
                 """
 
-    %s
-    Copy %s to a safe place off this machine now.
-    Keep the old key while its backups exist; a restore takes --recovery-key once for each key.
-    If someone had the old key and a backup, they have the CA keys and all Secrets. Then run:
-      %s
-      %s
-    """,
+                %s
+                Copy %s to a safe place off this machine now.
+                Keep the old key while its backups exist; a restore takes --recovery-key once for each key.
+                If someone had the old key and a backup, they have the CA keys and all Secrets. Then run:
+                  %s
+                  %s
+                """,
                 StatusTable.table(rows),
                 file,
                 hint.apply("secrets rotate --new-key --purge-archive"),

@@ -32,10 +32,8 @@ record ServerSpread(List<URI> ready, List<URI> all) {
         log.atInfo().addKeyValue("servers", servers).log("waiting until a server is ready");
         var probes =
                 servers.stream()
-                        .map(
-                                server ->
-                                        new HttpTransport(
-                                                HttpTransportConfig.of(List.of(server), tls)))
+                        .map(server ->
+                                new HttpTransport(HttpTransportConfig.of(List.of(server), tls)))
                         .toList();
         try {
             while (true) {

@@ -61,11 +61,8 @@ record StatusFindings(Diagnosis diagnosis, Optional<String> advice) {
             new InstalledServices(MachineFiles.SYSTEM)
                     .findServerExit()
                     .map(error -> "this machine's server has exited: " + error)
-                    .ifPresent(
-                            text ->
-                                    problems.add(
-                                            Problem.error(
-                                                    "server-exited", text, Problem.SERVER_LOG)));
+                    .ifPresent(text ->
+                            problems.add(Problem.error("server-exited", text, Problem.SERVER_LOG)));
         }
         machine.warnings(InstantSource.system().instant())
                 .forEach(text -> problems.add(Problem.warning("local-certificate", text, "")));

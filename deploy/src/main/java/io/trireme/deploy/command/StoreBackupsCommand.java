@@ -57,14 +57,13 @@ public final class StoreBackupsCommand implements Callable<Integer> {
         } else {
             String format = "%-20s  %12s  %-7s  %s%n";
             out.printf(format, "TIME", "BYTES", "SECRETS", "FILE");
-            rows.forEach(
-                    row ->
-                            out.printf(
-                                    format,
-                                    row.time(),
-                                    row.sizeBytes(),
-                                    row.secrets() ? "sealed" : "none",
-                                    row.file()));
+            rows.forEach(row ->
+                    out.printf(
+                            format,
+                            row.time(),
+                            row.sizeBytes(),
+                            row.secrets() ? "sealed" : "none",
+                            row.file()));
         }
         out.flush();
         return 0;

@@ -47,10 +47,8 @@ public final class StoreEnvCommand implements Callable<Integer> {
         if (output.isJson()) {
             out.println(variables.toPrettyString());
         } else {
-            variables.forEachEntry(
-                    (name, value) ->
-                            out.println(
-                                    "export " + name + "=" + ShellText.quoted(value.asString())));
+            variables.forEachEntry((name, value) ->
+                    out.println("export " + name + "=" + ShellText.quoted(value.asString())));
         }
         return 0;
     }

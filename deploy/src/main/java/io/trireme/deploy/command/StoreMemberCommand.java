@@ -284,12 +284,9 @@ public final class StoreMemberCommand extends CommandGroup {
                 .map(ClusterLayout.Member::raft)
                 .map(HostPort::toString)
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new ConfigException(
-                                        "the local cluster has no server "
-                                                + name
-                                                + "; use --peer"));
+                .orElseThrow(() ->
+                        new ConfigException(
+                                "the local cluster has no server " + name + "; use --peer"));
     }
 
     private static String requireAddress(String text) {

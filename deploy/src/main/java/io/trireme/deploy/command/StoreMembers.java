@@ -57,14 +57,11 @@ sealed interface StoreMembers extends AutoCloseable permits EtcdStoreMembers, Ap
         return members.stream()
                 .filter(member -> member.name().equals(name))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new RejectedException(
-                                        name
-                                                + " is not a member; the members are "
-                                                + members.stream()
-                                                        .map(StoreMember::name)
-                                                        .toList()));
+                .orElseThrow(() ->
+                        new RejectedException(
+                                name
+                                        + " is not a member; the members are "
+                                        + members.stream().map(StoreMember::name).toList()));
     }
 
     static IOException outcomeUnknown(IOException cause) {

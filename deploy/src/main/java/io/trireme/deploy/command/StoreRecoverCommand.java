@@ -213,10 +213,9 @@ public final class StoreRecoverCommand implements Callable<Integer> {
 
     private void seal(Path backup, ObjectNode result) throws IOException {
         ServerConfig config =
-                server.orElseThrow(
-                        () ->
-                                new ConfigException(
-                                        "its server.yaml was not found; repeat this command with --config and a new file"));
+                server.orElseThrow(() ->
+                        new ConfigException(
+                                "its server.yaml was not found; repeat this command with --config and a new file"));
         Path secrets = RestorePoint.seal(config, backup);
         result.put("secretsFile", secrets.toString());
         spec.commandLine()
@@ -224,12 +223,12 @@ public final class StoreRecoverCommand implements Callable<Integer> {
                 .printf(
                         """
 
-    The CAs, keys and settings are sealed in %s. Copy both files and %s to an empty machine, and run:
-      trireme init --restore %s --recovery-key recovery.key
-    For servers that were set up by hand, copy the three files to each, and run:
-      trireme backup restore %3$s --recovery-key recovery.key --config NEW-SERVER.yaml
-                        To keep the surviving machine and its pods, run `trireme recover` on it instead.
-    """,
+                        The CAs, keys and settings are sealed in %s. Copy both files and %s to an empty machine, and run:
+                          trireme init --restore %s --recovery-key recovery.key
+                        For servers that were set up by hand, copy the three files to each, and run:
+                          trireme backup restore %3$s --recovery-key recovery.key --config NEW-SERVER.yaml
+                                            To keep the surviving machine and its pods, run `trireme recover` on it instead.
+                        """,
                         secrets,
                         ShellText.quoted(RecoveryKey.file(config.pkiDir()).toString()),
                         ShellText.quoted(backup.toString()));

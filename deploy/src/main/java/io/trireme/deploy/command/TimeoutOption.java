@@ -27,12 +27,11 @@ final class TimeoutOption {
         public Duration convert(String text) {
             return Values.findDuration(text.matches("[0-9]+") ? text + "s" : text)
                     .filter(duration -> duration.toMillis() > 0)
-                    .orElseThrow(
-                            () ->
-                                    new TypeConversionException(
-                                            "'"
-                                                    + text
-                                                    + "' is not a positive duration such as 500ms, 30s or 2m"));
+                    .orElseThrow(() ->
+                            new TypeConversionException(
+                                    "'"
+                                            + text
+                                            + "' is not a positive duration such as 500ms, 30s or 2m"));
         }
     }
 }

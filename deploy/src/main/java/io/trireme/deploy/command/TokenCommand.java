@@ -202,15 +202,12 @@ public final class TokenCommand {
             var tokens =
                     connection.call("list the tokens", admin -> ClusterTokens.list(admin.api()));
             var table = new StringBuilder(ROW.formatted("ID", "JOINS", "EXPIRES"));
-            tokens.forEach(
-                    token ->
-                            table.append(
-                                    ROW.formatted(
-                                            token.id(),
-                                            token.joins(),
-                                            token.expires().isEmpty()
-                                                    ? "never"
-                                                    : token.expires())));
+            tokens.forEach(token ->
+                    table.append(
+                            ROW.formatted(
+                                    token.id(),
+                                    token.joins(),
+                                    token.expires().isEmpty() ? "never" : token.expires())));
             return connection.print(Map.of("tokens", tokens), table.toString());
         }
     }

@@ -120,11 +120,10 @@ public final class UpgradeCommand extends CommandGroup {
                         cluster.name(),
                         leader.versions().stream()
                                 .filter(now -> now.cluster() < now.server())
-                                .map(
-                                        now ->
-                                                "raise the cluster version to "
-                                                        + now.server()
-                                                        + " (cannot be undone)")
+                                .map(now ->
+                                        "raise the cluster version to "
+                                                + now.server()
+                                                + " (cannot be undone)")
                                 .toList());
             }
             int version = reader.finishUpgrade(leader);

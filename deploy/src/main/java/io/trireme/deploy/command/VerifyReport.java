@@ -39,15 +39,12 @@ record VerifyReport(
 
     void print(PrintWriter out) {
         out.println(source + (restorable ? " restores." : " did not restore."));
-        newest.ifPresent(
-                moment -> {
-                    BackupText.line(out, "cluster", moment.clusterId);
-                    BackupText.line(out, "newest", moment.time + ", revision " + moment.revision);
-                    BackupText.line(
-                            out, "content", moment.keys + " keys; Secrets: " + moment.secrets);
-                    BackupText.line(
-                            out, "decrypted", "every encrypted object (" + moment.decrypted + ")");
-                });
+        newest.ifPresent(moment -> {
+            BackupText.line(out, "cluster", moment.clusterId);
+            BackupText.line(out, "newest", moment.time + ", revision " + moment.revision);
+            BackupText.line(out, "content", moment.keys + " keys; Secrets: " + moment.secrets);
+            BackupText.line(out, "decrypted", "every encrypted object (" + moment.decrypted + ")");
+        });
         stretches.forEach(stretch -> print(out, stretch));
         for (Gap gap : gaps) {
             BackupText.line(

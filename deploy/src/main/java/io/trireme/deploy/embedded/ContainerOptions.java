@@ -26,18 +26,18 @@ record ContainerOptions(
         List<String> settings) {
     static final String HELP =
             """
-        Runs an empty Kubernetes control plane with hollow nodes, and writes a kubeconfig when it is ready.
+            Runs an empty Kubernetes control plane with hollow nodes, and writes a kubeconfig when it is ready.
 
-        Environment variables:
-          TRIREME_NODES            0 to 100 hollow nodes (default: 3)
-          TRIREME_BIND             where the API server listens (default: 0.0.0.0:6443)
-          TRIREME_SERVER           its address in the kubeconfig (default: https://127.0.0.1:6443)
-          TRIREME_KUBECONFIG       the file to write (default: /tmp/kubeconfig)
-          TRIREME_KUBECONFIG_PORT  a port that gives the kubeconfig to anyone over HTTP (default: none)
-          TRIREME_LOG_LEVEL        DEBUG, INFO, WARN or ERROR (default: WARN)
+            Environment variables:
+              TRIREME_NODES            0 to 100 hollow nodes (default: 3)
+              TRIREME_BIND             where the API server listens (default: 0.0.0.0:6443)
+              TRIREME_SERVER           its address in the kubeconfig (default: https://127.0.0.1:6443)
+              TRIREME_KUBECONFIG       the file to write (default: /tmp/kubeconfig)
+              TRIREME_KUBECONFIG_PORT  a port that gives the kubeconfig to anyone over HTTP (default: none)
+              TRIREME_LOG_LEVEL        DEBUG, INFO, WARN or ERROR (default: WARN)
 
-        Arguments of the form --KEY=VALUE set a server's configuration keys.
-        """;
+            Arguments of the form --KEY=VALUE set a server's configuration keys.
+            """;
 
     private static final int NODES_MAX = 100;
     private static final int PORT_MAX = 65_535;

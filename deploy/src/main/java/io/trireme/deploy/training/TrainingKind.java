@@ -43,10 +43,10 @@ enum TrainingKind {
 
     private static String podSpec() {
         return """
-               {"containers":[{"name":"main","image":"example.test/main:1",
-                 "ports":[{"containerPort":8080}],"env":[{"name":"MODE","value":"training"}],
-                 "resources":{"requests":{"cpu":"10m","memory":"16Mi"}}}]}
-               """;
+        {"containers":[{"name":"main","image":"example.test/main:1",
+          "ports":[{"containerPort":8080}],"env":[{"name":"MODE","value":"training"}],
+          "resources":{"requests":{"cpu":"10m","memory":"16Mi"}}}]}
+        """;
     }
 
     /** The path of the collection. */
@@ -64,8 +64,8 @@ enum TrainingKind {
 
     String manifest(String name) {
         return """
-               {"apiVersion":"%s","kind":"%s","metadata":{"name":"%s","labels":{"app":"training"}},%s}
-               """
+        {"apiVersion":"%s","kind":"%s","metadata":{"name":"%s","labels":{"app":"training"}},%s}
+        """
                 .formatted(apiVersion, kind, name, content);
     }
 }

@@ -69,12 +69,11 @@ final class BalancerIT {
 
     private void awaitReady(int count) {
         await().atMost(LIMIT)
-                .until(
-                        () ->
-                                balancer.describe().stream()
-                                                .filter(line -> !line.contains("not ready"))
-                                                .count()
-                                        == count);
+                .until(() ->
+                        balancer.describe().stream()
+                                        .filter(line -> !line.contains("not ready"))
+                                        .count()
+                                == count);
     }
 
     /** A connection of a client through the balancer. */
@@ -221,10 +220,9 @@ final class BalancerIT {
             awaitReady(2);
             two.becomeSilent();
             await().atMost(LIMIT)
-                    .until(
-                            () ->
-                                    busy.ask("b").equals("two:b")
-                                            && balancer.describe().getLast().contains("not ready"));
+                    .until(() ->
+                            busy.ask("b").equals("two:b")
+                                    && balancer.describe().getLast().contains("not ready"));
             assertEquals("two:c", busy.ask("c"));
 
             one.reportUnhealthyPeer();

@@ -64,10 +64,9 @@ class CarrierThreadsTest {
 
     private static void checkUntil(CarrierThreads carriers, BooleanSupplier condition) {
         await().atMost(1, TimeUnit.MINUTES)
-                .until(
-                        () -> {
-                            carriers.check();
-                            return condition.getAsBoolean();
-                        });
+                .until(() -> {
+                    carriers.check();
+                    return condition.getAsBoolean();
+                });
     }
 }

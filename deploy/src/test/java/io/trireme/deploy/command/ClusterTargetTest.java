@@ -64,13 +64,13 @@ final class ClusterTargetTest {
         write(
                 "server/etc/trireme/server.yaml",
                 """
-        name: installed
-        cluster-id: %s
-        data-dir: data
-        pki-dir: %s
-        members: {installed: "127.0.0.1:2380"}
-        api-bind: %s
-        """
+                name: installed
+                cluster-id: %s
+                data-dir: data
+                pki-dir: %s
+                members: {installed: "127.0.0.1:2380"}
+                api-bind: %s
+                """
                         .formatted(
                                 b.layout().clusterId(),
                                 b.admin().ca().getParent(),
@@ -82,32 +82,32 @@ final class ClusterTargetTest {
             delimiter = '|',
             textBlock =
                     """
-        # local | machine | KUBECONFIG | flags | cluster | as the kubeconfig's user | note
-        - | -      | ''                          | ''                                  | b | true  | ''
-        - | -      | @/no:@/empty:@/a/kubeconfig | ''                                  | a | true  | ''
-        - | -      | @/viewer:@/b/kubeconfig     | ''                                  | a | true  | ''
-        - | -      | @/other:@/viewer            | ''                                  | b | true  | ''
-        - | -      | @/viewer:@/other            | --context other                     | b | true  | ''
-        - | -      | @/other                     | --kubeconfig @/viewer               | a | true  | ''
-        a | -      | ''                          | ''                                  | a | false | --context trireme
-        a | -      | @/a/kubeconfig              | ''                                  | a | false | ''
-        a | -      | @/other                     | ''                                  | b | true  | from KUBECONFIG, not
-        a | -      | @/viewer                    | ''                                  | a | true  | ''
-        a | -      | @/other                     | --dir @/a                           | a | false | ''
-        a | server | @/other                     | ''                                  | b | false | ''
-        a | server | @/server/etc/trireme/admin.kubeconfig | ''                        | b | false | ''
-        a | -      | ''                          | --context trireme                   | b | true  | ''
-        a | -      | ''                          | --kubeconfig @/other                | b | true  | ''
-        a | -      | ''                          | --kubeconfig @/a/kubeconfig         | a | false | ''
-        a | -      | ''                          | --kubeconfig @/viewer               | a | true  | ''
-        a | -      | ''                          | --dir @/a --kubeconfig @/viewer     | a | true  | ''
-        a | -      | ''                          | --dir @/b --kubeconfig @/other      | b | false | ''
-        a | server | ''                          | ''                                  | a | false | --config
-        - | server | @/viewer                    | ''                                  | a | true  | from KUBECONFIG, not
-        - | server | ''                          | --kubeconfig @/a/kubeconfig         | a | true  | ''
-        - | server | ''                          | --kubeconfig @/other                | b | false | ''
-        - | worker | ''                          | ''                                  | b | true  | is a worker
-        """)
+                    # local | machine | KUBECONFIG | flags | cluster | as the kubeconfig's user | note
+                    - | -      | ''                          | ''                                  | b | true  | ''
+                    - | -      | @/no:@/empty:@/a/kubeconfig | ''                                  | a | true  | ''
+                    - | -      | @/viewer:@/b/kubeconfig     | ''                                  | a | true  | ''
+                    - | -      | @/other:@/viewer            | ''                                  | b | true  | ''
+                    - | -      | @/viewer:@/other            | --context other                     | b | true  | ''
+                    - | -      | @/other                     | --kubeconfig @/viewer               | a | true  | ''
+                    a | -      | ''                          | ''                                  | a | false | --context trireme
+                    a | -      | @/a/kubeconfig              | ''                                  | a | false | ''
+                    a | -      | @/other                     | ''                                  | b | true  | from KUBECONFIG, not
+                    a | -      | @/viewer                    | ''                                  | a | true  | ''
+                    a | -      | @/other                     | --dir @/a                           | a | false | ''
+                    a | server | @/other                     | ''                                  | b | false | ''
+                    a | server | @/server/etc/trireme/admin.kubeconfig | ''                        | b | false | ''
+                    a | -      | ''                          | --context trireme                   | b | true  | ''
+                    a | -      | ''                          | --kubeconfig @/other                | b | true  | ''
+                    a | -      | ''                          | --kubeconfig @/a/kubeconfig         | a | false | ''
+                    a | -      | ''                          | --kubeconfig @/viewer               | a | true  | ''
+                    a | -      | ''                          | --dir @/a --kubeconfig @/viewer     | a | true  | ''
+                    a | -      | ''                          | --dir @/b --kubeconfig @/other      | b | false | ''
+                    a | server | ''                          | ''                                  | a | false | --config
+                    - | server | @/viewer                    | ''                                  | a | true  | from KUBECONFIG, not
+                    - | server | ''                          | --kubeconfig @/a/kubeconfig         | a | true  | ''
+                    - | server | ''                          | --kubeconfig @/other                | b | false | ''
+                    - | worker | ''                          | ''                                  | b | true  | is a worker
+                    """)
     void chooses(
             String local,
             String machine,
@@ -131,23 +131,23 @@ final class ClusterTargetTest {
             delimiter = '|',
             textBlock =
                     """
-        - | -      | @/no | ''                                          | no cluster in
-        - | worker | @/no | ''                                          | run this command on a server
-        a | -      | @/no | ''                                          | no file of KUBECONFIG exists
-        - | server | @/no | ''                                          | no file of KUBECONFIG exists
-        a | -      | @/empty | ''                                       | current-context is not set
-        a | -      | @/other | ''                                       | address or CA differs
-        a | -      | @/no | --context trireme                           | no file of KUBECONFIG exists
-        a | -      | ''   | --context typo                              | context "typo" is not defined
-        a | -      | ''   | --context=                                  | must not be empty
-        a | -      | ''   | --kubeconfig @/no                           | no such file
-        a | -      | ''   | --kubeconfig @/prefixed                     | without a path
-        a | -      | ''   | --dir @/no                                  | no cluster in
-        a | -      | ''   | --dir @/a --context trireme                 | address or CA differs
-        a | -      | ''   | --dir @/a --config @/b/server-1/server.yaml | name different clusters
-        a | -      | ''   | --kubeconfig @/other                        | address or CA differs
-        - | -      | ''   | ''                                          | needs the files of
-        """)
+                    - | -      | @/no | ''                                          | no cluster in
+                    - | worker | @/no | ''                                          | run this command on a server
+                    a | -      | @/no | ''                                          | no file of KUBECONFIG exists
+                    - | server | @/no | ''                                          | no file of KUBECONFIG exists
+                    a | -      | @/empty | ''                                       | current-context is not set
+                    a | -      | @/other | ''                                       | address or CA differs
+                    a | -      | @/no | --context trireme                           | no file of KUBECONFIG exists
+                    a | -      | ''   | --context typo                              | context "typo" is not defined
+                    a | -      | ''   | --context=                                  | must not be empty
+                    a | -      | ''   | --kubeconfig @/no                           | no such file
+                    a | -      | ''   | --kubeconfig @/prefixed                     | without a path
+                    a | -      | ''   | --dir @/no                                  | no cluster in
+                    a | -      | ''   | --dir @/a --context trireme                 | address or CA differs
+                    a | -      | ''   | --dir @/a --config @/b/server-1/server.yaml | name different clusters
+                    a | -      | ''   | --kubeconfig @/other                        | address or CA differs
+                    - | -      | ''   | ''                                          | needs the files of
+                    """)
     void commandThatNeedsFilesNeverGetsThoseOfAnotherCluster(
             String local, String machine, String variable, String flags, String message) {
         var failure =

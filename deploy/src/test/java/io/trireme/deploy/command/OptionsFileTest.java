@@ -27,16 +27,16 @@ import java.util.stream.Stream;
 final class OptionsFileTest {
     private static final String OPTIONS =
             """
-    name: 010
-    ha: true
-    no-agent: false
-    timeout: 1m
-    addon: [a.yaml]
-    agent-arg: [--max-pods=50]
-    set:
-      api-audiences: [a, b]
-      backup-interval: 1h
-    """;
+            name: 010
+            ha: true
+            no-agent: false
+            timeout: 1m
+            addon: [a.yaml]
+            agent-arg: [--max-pods=50]
+            set:
+              api-audiences: [a, b]
+              backup-interval: 1h
+            """;
 
     @TempDir Path directory;
 
@@ -70,17 +70,17 @@ final class OptionsFileTest {
             delimiter = '|',
             textBlock =
                     """
-    '# nothing'         | it has no options
-    nmae: a             | line 1: "nmae" is not an option of `trireme init`
-    options: other.yaml | "options" is not an option
-    secrets-file:       | secrets-file must have one value
-    name: [a, b]        | name must have one value
-    ha: maybe           | ha must be true or false
-    timeout: soon       | is not a positive duration
-    {name: a, name: b}  | already set
-    name: [a            | line 1
-    - name              | not a mapping
-    """)
+                    '# nothing'         | it has no options
+                    nmae: a             | line 1: "nmae" is not an option of `trireme init`
+                    options: other.yaml | "options" is not an option
+                    secrets-file:       | secrets-file must have one value
+                    name: [a, b]        | name must have one value
+                    ha: maybe           | ha must be true or false
+                    timeout: soon       | is not a positive duration
+                    {name: a, name: b}  | already set
+                    name: [a            | line 1
+                    - name              | not a mapping
+                    """)
     void wrongFileIsRejectedWithItsCause(String text, String cause) {
         var thrown = assertThrows(ConfigException.class, () -> parse(text.getBytes(UTF_8)));
         assertTrue(thrown.getMessage().contains("options.yaml: "), thrown::getMessage);

@@ -39,11 +39,10 @@ final class RetryTest {
         assertThrows(
                 IOException.class,
                 () ->
-                        Retry.call(
-                                () -> {
-                                    attempts.incrementAndGet();
-                                    throw new IOException(lost.getMessage(), lost);
-                                }));
+                        Retry.call(() -> {
+                            attempts.incrementAndGet();
+                            throw new IOException(lost.getMessage(), lost);
+                        }));
 
         assertEquals(1, attempts.get());
     }

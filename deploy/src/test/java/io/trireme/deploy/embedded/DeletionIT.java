@@ -84,10 +84,10 @@ final class DeletionIT {
                 "PATCH",
                 DEFINITIONS + "/reports.convert.test",
                 """
-            {'spec':{'versions':[%s,%s],'conversion':{'strategy':'Webhook','webhook':{
-             'conversionReviewVersions':['v1'],
-             'clientConfig':{'service':{'namespace':'convert','name':'removed'}}}}}}
-            """
+                {'spec':{'versions':[%s,%s],'conversion':{'strategy':'Webhook','webhook':{
+                 'conversionReviewVersions':['v1'],
+                 'clientConfig':{'service':{'namespace':'convert','name':'removed'}}}}}}
+                """
                         .formatted(VERSION.formatted("v1", false), VERSION.formatted("v2", true)));
         eventually(() -> call("GET", reports.replace("/v1/", "/v2/"), "").status() == 500);
 
@@ -105,9 +105,9 @@ final class DeletionIT {
                 "POST",
                 DEFINITIONS,
                 """
-            {'metadata':{'name':'reports.%s.test'},'spec':{'group':'%<s.test','scope':'Namespaced',
-             'names':{'plural':'reports','kind':'Report'},'versions':[%s]}}
-            """
+                {'metadata':{'name':'reports.%s.test'},'spec':{'group':'%<s.test','scope':'Namespaced',
+                 'names':{'plural':'reports','kind':'Report'},'versions':[%s]}}
+                """
                         .formatted(name, VERSION.formatted("v1", true)));
         String reports = "/apis/%s.test/v1/namespaces/%<s/reports".formatted(name);
         eventually(() -> call("GET", reports, "").success());
@@ -132,10 +132,9 @@ final class DeletionIT {
                     .atMost(LIMIT)
                     .until(() -> call("POST", reports, report).success());
         }
-        eventually(
-                () ->
-                        call("POST", reports, report(group, "r" + UUID.randomUUID(), text)).status()
-                                == 507);
+        eventually(() ->
+                call("POST", reports, report(group, "r" + UUID.randomUUID(), text)).status()
+                        == 507);
         assertFalse(isWritable());
     }
 

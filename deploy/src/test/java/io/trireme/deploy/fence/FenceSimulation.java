@@ -382,12 +382,11 @@ final class FenceSimulation {
     }
 
     private void stepEnforcer() {
-        enforcerDeadlines.forEach(
-                (uid, deadline) -> {
-                    if (deadline + killDelay <= uptime()) {
-                        kill(uid);
-                    }
-                });
+        enforcerDeadlines.forEach((uid, deadline) -> {
+            if (deadline + killDelay <= uptime()) {
+                kill(uid);
+            }
+        });
         if (volumes.stepWatchdog(enforcerDeadlines, uptime())) {
             trace.add(now + ": the watchdog resets the machine");
             resets++;
@@ -462,27 +461,25 @@ final class FenceSimulation {
     private void renew() {
         long own = ++attempt;
         nextAttemptAt = now + 3000;
-        overNetwork(
-                () -> {
-                    Lease read = stored;
-                    respond(own, () -> send(own, read));
-                });
+        overNetwork(() -> {
+            Lease read = stored;
+            respond(own, () -> send(own, read));
+        });
     }
 
     private void send(long own, Lease read) {
         Set<String> revoked =
                 bug == Bug.NODE_IGNORES_REVOCATIONS ? Set.of() : FenceDeclaration.revokedIn(read);
         FenceState.Renewal renewal = agent.prepare(revoked, uptime());
-        overNetwork(
-                () -> {
-                    if (version(read) == version(stored) && now >= nodeDeletedUntil) {
-                        commit(
-                                bug == Bug.NEXT_AGENT_DECLARES_THE_SHORT_TIME_AT_ONCE
-                                        ? withTime(renewal.declaration(), renewal.duration())
-                                        : renewal.declaration());
-                        respond(own, () -> confirm(renewal));
-                    }
-                });
+        overNetwork(() -> {
+            if (version(read) == version(stored) && now >= nodeDeletedUntil) {
+                commit(
+                        bug == Bug.NEXT_AGENT_DECLARES_THE_SHORT_TIME_AT_ONCE
+                                ? withTime(renewal.declaration(), renewal.duration())
+                                : renewal.declaration());
+                respond(own, () -> confirm(renewal));
+            }
+        });
     }
 
     private void confirm(FenceState.Renewal renewal) {
@@ -533,11 +530,10 @@ final class FenceSimulation {
     private List<String> movable(FenceDeclaration declaration) {
         return declaration.pods().stream()
                 .filter(pods::containsKey)
-                .filter(
-                        uid ->
-                                bug == Bug.LEADER_TAKES_ANY_DETACH_FOR_A_PROOF
-                                        || isProvenByExpiry(
-                                                pods.get(uid).proof, uid, declaration.guarded()))
+                .filter(uid ->
+                        bug == Bug.LEADER_TAKES_ANY_DETACH_FOR_A_PROOF
+                                || isProvenByExpiry(
+                                        pods.get(uid).proof, uid, declaration.guarded()))
                 .toList();
     }
 
@@ -603,14 +599,12 @@ final class FenceSimulation {
     }
 
     private void respond(long own, Runnable step) {
-        overNetwork(
-                () ->
-                        onAgent(
-                                () -> {
-                                    if (own == attempt) {
-                                        step.run();
-                                    }
-                                }));
+        overNetwork(() ->
+                onAgent(() -> {
+                    if (own == attempt) {
+                        step.run();
+                    }
+                }));
     }
 
     private void onAgent(Runnable step) {

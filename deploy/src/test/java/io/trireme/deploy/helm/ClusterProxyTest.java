@@ -18,10 +18,9 @@ final class ClusterProxyTest {
     @Test
     void forwardsOnlyReadsBelowItsRandomPath() throws Exception {
         try (var cluster =
-                        new AdminClient(
-                                () -> {
-                                    throw new IOException("the cluster is down");
-                                });
+                        new AdminClient(() -> {
+                            throw new IOException("the cluster is down");
+                        });
                 var proxy = new ClusterProxy(cluster, List.of(), Optional.empty())) {
             URI secrets = URI.create(proxy.url() + "/api/v1/secrets");
 

@@ -122,10 +122,10 @@ final class KubeletFixture implements AutoCloseable, RunningPods {
         var admin = client(adminTls());
         String registered =
                 """
-            {"metadata": {"name": "n1"}, "status": {
-              "addresses": [{"type": "InternalIP", "address": "127.0.0.1"}],
-              "daemonEndpoints": {"kubeletEndpoint": {"Port": %d}}}}
-            """
+                {"metadata": {"name": "n1"}, "status": {
+                  "addresses": [{"type": "InternalIP", "address": "127.0.0.1"}],
+                  "daemonEndpoints": {"kubeletEndpoint": {"Port": %d}}}}
+                """
                         .formatted(server.address().getPort());
         admin.resource(Node.class).create(read(registered, Node.class));
         pod = admin.resource(Pod.class).create(read(POD, Pod.class));
@@ -165,8 +165,8 @@ final class KubeletFixture implements AutoCloseable, RunningPods {
     void run(String container, String script) throws InterruptedException {
         String status =
                 """
-            {"name": "%s", "containerID": "containerd://%s", "state": {"running": {}}}
-            """
+                {"name": "%s", "containerID": "containerd://%s", "state": {"running": {}}}
+                """
                         .formatted(container, containerd.run(container, script));
         statuses.add(read(status, ContainerStatus.class));
     }

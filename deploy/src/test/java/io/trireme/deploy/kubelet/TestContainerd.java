@@ -76,11 +76,10 @@ final class TestContainerd implements AutoCloseable {
     void startPod() throws IOException, InterruptedException {
         await().atMost(Duration.ofMinutes(2))
                 .ignoreException(CriException.class)
-                .until(
-                        () ->
-                                !process.isAlive()
-                                        || (Files.exists(directory.resolve("containerd.sock"))
-                                                && runtime.findImage(IMAGE).isPresent()));
+                .until(() ->
+                        !process.isAlive()
+                                || (Files.exists(directory.resolve("containerd.sock"))
+                                        && runtime.findImage(IMAGE).isPresent()));
         assertTrue(
                 process.isAlive(),
                 "containerd did not start (it needs root):\n"

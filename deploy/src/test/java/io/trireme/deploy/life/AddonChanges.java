@@ -34,11 +34,11 @@ final class AddonChanges implements Feature {
     private static final GroupResource SECRETS = new GroupResource("", "secrets");
     private static final String MANIFESTS =
             """
-    ---
-    {apiVersion: v1, kind: Secret, metadata: {name: always}, type: VERSION}
-    ---
-    {apiVersion: v1, kind: Secret, metadata: {name: VERSION}, type: VERSION}
-    """;
+            ---
+            {apiVersion: v1, kind: Secret, metadata: {name: always}, type: VERSION}
+            ---
+            {apiVersion: v1, kind: Secret, metadata: {name: VERSION}, type: VERSION}
+            """;
 
     private final World world;
     private int version;
@@ -112,10 +112,8 @@ final class AddonChanges implements Feature {
         var submission =
                 new Change.Submission(change, plan.version(), UUID.randomUUID().toString());
         var _ =
-                Administrator.retry(
-                        () ->
-                                client.post(
-                                        AddonRoutes.ADDONS, submission, AddonRoutes.Listing.class));
+                Administrator.retry(() ->
+                        client.post(AddonRoutes.ADDONS, submission, AddonRoutes.Listing.class));
         Wait.upTo(Duration.ofSeconds(20))
                 .until("the add-on", () -> isHealthy(Administrator.retry(this::list)));
     }
@@ -148,11 +146,10 @@ final class AddonChanges implements Feature {
             objects.put(
                     server.name(),
                     server.objects().stream(SECRETS, NAME)
-                            .map(
-                                    one ->
-                                            one.at("/metadata/name").asString()
-                                                    + "="
-                                                    + one.path("type").asString())
+                            .map(one ->
+                                    one.at("/metadata/name").asString()
+                                            + "="
+                                            + one.path("type").asString())
                             .toList()
                             .toString());
         }

@@ -79,11 +79,10 @@ public final class Administrator implements Feature {
 
     /** A client of all members, with the admin certificate of one of them. */
     public AdminClient client() {
-        return new AdminClient(
-                () ->
-                        Endpoint.of(
-                                world.members().stream().map(Machine::api).toList(),
-                                credentials(pickInstalled())));
+        return new AdminClient(() ->
+                Endpoint.of(
+                        world.members().stream().map(Machine::api).toList(),
+                        credentials(pickInstalled())));
     }
 
     /** A machine that has yet to join has no admin certificate. */
@@ -132,15 +131,12 @@ public final class Administrator implements Feature {
         BiConsumer<SimulatedProcess, String> listener = (process, _) -> writers.add(process);
         world.writeListeners().add(listener);
         interruption.ifPresent(accident -> interrupt(runs.getFirst().process(), accident));
-        repetition.ifPresent(
-                accident -> {
-                    world.scheduler()
-                            .sleep(
-                                    Duration.ofMillis(
-                                            accident.planned().choose(List.of(0, 20, 1000))));
-                    accident.begin();
-                    runs.add(start(name + " again", where, command));
-                });
+        repetition.ifPresent(accident -> {
+            world.scheduler()
+                    .sleep(Duration.ofMillis(accident.planned().choose(List.of(0, 20, 1000))));
+            accident.begin();
+            runs.add(start(name + " again", where, command));
+        });
         boolean succeeded = runs.stream().map(this::await).reduce(false, Boolean::logicalOr);
         world.writeListeners().remove(listener);
         // An interrupted command takes time to exit, or it would end just as its accident begins.
@@ -187,11 +183,10 @@ public final class Administrator implements Feature {
         }
         return new Run(
                 process,
-                process.submit(
-                        () -> {
-                            command.run();
-                            return true;
-                        }));
+                process.submit(() -> {
+                    command.run();
+                    return true;
+                }));
     }
 
     private void interrupt(SimulatedProcess command, StepContext accident) {

@@ -131,13 +131,12 @@ final class CertificateChanges implements Feature {
 
     private static String trust(ServerProcess server) {
         return Stream.of(server.apiCredential(), server.peerCredential())
-                .map(
-                        one ->
-                                issuer(one)
-                                        + " of "
-                                        + one.cas().stream()
-                                                .map(X509Certificate::getSubjectX500Principal)
-                                                .toList())
+                .map(one ->
+                        issuer(one)
+                                + " of "
+                                + one.cas().stream()
+                                        .map(X509Certificate::getSubjectX500Principal)
+                                        .toList())
                 .toList()
                 .toString();
     }
@@ -181,14 +180,13 @@ final class CertificateChanges implements Feature {
     public void observe() throws IOException, InterruptedException {
         recordCredential();
         for (ServerProcess server : world.servers()) {
-            revoked.forEach(
-                    (one, isRevoked) ->
-                            world.observe(
-                                    new Observation.CredentialUse(
-                                            "admin certificate from " + issuer(one),
-                                            server.name(),
-                                            isRevoked,
-                                            Https.accepts(server.apiCredential(), one))));
+            revoked.forEach((one, isRevoked) ->
+                    world.observe(
+                            new Observation.CredentialUse(
+                                    "admin certificate from " + issuer(one),
+                                    server.name(),
+                                    isRevoked,
+                                    Https.accepts(server.apiCredential(), one))));
             for (ServerProcess other : world.servers()) {
                 world.observe(
                         new Observation.CredentialUse(
@@ -210,10 +208,8 @@ final class CertificateChanges implements Feature {
                                     () ->
                                             MoreFiles.listFiles(server.machine().pkiDir()).stream()
                                                     .map(file -> file.getFileName().toString())
-                                                    .filter(
-                                                            name ->
-                                                                    name.matches(
-                                                                            ".*\\.key\\..*new"))
+                                                    .filter(name ->
+                                                            name.matches(".*\\.key\\..*new"))
                                                     .toList(),
                                     List::isEmpty);
             world.observe(

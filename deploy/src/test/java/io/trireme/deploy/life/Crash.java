@@ -42,11 +42,10 @@ public record Crash(int write, Kind kind) {
     static List<Crash> allOf(List<String> writes) {
         return IntStream.range(0, writes.size())
                 .boxed()
-                .flatMap(
-                        index ->
-                                Stream.of(Kind.values())
-                                        .filter(kind -> kind.fits(writes.get(index)))
-                                        .map(kind -> new Crash(index, kind)))
+                .flatMap(index ->
+                        Stream.of(Kind.values())
+                                .filter(kind -> kind.fits(writes.get(index)))
+                                .map(kind -> new Crash(index, kind)))
                 .toList();
     }
 

@@ -74,12 +74,11 @@ public final class HostCalls {
         public void restart(Service service) throws InterruptedException {
             var job =
                     new SimulatedProcess(machine + "/systemd", machine)
-                            .submit(
-                                    () -> {
-                                        machine.stopServer();
-                                        start(service);
-                                        return service;
-                                    });
+                            .submit(() -> {
+                                machine.stopServer();
+                                start(service);
+                                return service;
+                            });
             Scheduler.current().await(Scheduler.FOREVER, job::isDone);
         }
 

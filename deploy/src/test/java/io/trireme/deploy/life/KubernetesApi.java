@@ -44,8 +44,9 @@ import java.util.UUID;
 record KubernetesApi(Store store) implements ApiHandler, ObjectReader {
     private static final String DISCOVERY =
             """
-    {"resources": [{"name": "configmaps", "kind": "ConfigMap", "namespaced": true},
-                   {"name": "secrets", "kind": "Secret", "namespaced": true}]}""";
+            {"resources": [{"name": "configmaps", "kind": "ConfigMap", "namespaced": true},
+                           {"name": "secrets", "kind": "Secret", "namespaced": true}]}\
+            """;
 
     @Override
     public ApiReply handle(ApiRequest request, RequestInfo info, User user) {
@@ -63,13 +64,12 @@ record KubernetesApi(Store store) implements ApiHandler, ObjectReader {
             result.putArray("items")
                     .addAll(
                             stream(info.groupResource(), info.namespace())
-                                    .filter(
-                                            one ->
-                                                    selector.isEmpty()
-                                                            || selector.equals(
-                                                                    "type="
-                                                                            + one.path("type")
-                                                                                    .asString("")))
+                                    .filter(one ->
+                                            selector.isEmpty()
+                                                    || selector.equals(
+                                                            "type="
+                                                                    + one.path("type")
+                                                                            .asString("")))
                                     .toList());
         } else if (!info.resource().equals("namespaces")) {
             result = handleObject(request, info);
@@ -130,16 +130,15 @@ record KubernetesApi(Store store) implements ApiHandler, ObjectReader {
         var compares = new ArrayList<Compare>();
         compares.add(new Compare.ModRevision(key, new Revision(Long.parseLong(version))));
         Fence.of(request.headers())
-                .ifPresent(
-                        fence ->
-                                compares.add(
-                                        new Compare.ModRevision(
-                                                Bytes.utf8(
-                                                        "/trireme/fences/"
-                                                                + fence.namespace()
-                                                                + "/"
-                                                                + fence.lease()),
-                                                fence.token())));
+                .ifPresent(fence ->
+                        compares.add(
+                                new Compare.ModRevision(
+                                        Bytes.utf8(
+                                                "/trireme/fences/"
+                                                        + fence.namespace()
+                                                        + "/"
+                                                        + fence.lease()),
+                                        fence.token())));
         var outcome = store.commit(new Transaction(compares, List.of(write), List.of()));
         require(outcome.succeeded(), 409, "Conflict");
         return Long.toString(outcome.revision().value());

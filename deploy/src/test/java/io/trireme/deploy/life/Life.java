@@ -80,10 +80,8 @@ public record Life(
                             World world = World.create(Features::all);
                             Map<StepType, Step> steps = steps(world);
                             steps.values()
-                                    .forEach(
-                                            step ->
-                                                    step.invariants()
-                                                            .forEach(world.checker()::register));
+                                    .forEach(step ->
+                                            step.invariants().forEach(world.checker()::register));
                             new Installer(world).found(plan.servers());
                             assertEquals(List.of(), SimulatedRound.settle(world));
                             while (violations.isEmpty() && begun.size() < plan.rounds().size()) {
@@ -131,10 +129,9 @@ public record Life(
 
     private static void require(Work work) {
         simulate(0, work)
-                .ifPresent(
-                        cause -> {
-                            throw new AssertionError(cause);
-                        });
+                .ifPresent(cause -> {
+                    throw new AssertionError(cause);
+                });
     }
 
     private static Optional<Throwable> simulate(long seed, Work work) {

@@ -66,10 +66,8 @@ final class LifeSimulationTest {
                     passing(Life.of(Planner.plan(seed, servers, types, new PairMatrix(), 1)))
                             .pairs()
                             .met()) {
-                left.removeIf(
-                        type ->
-                                List.of(pair.operation(), pair.disturbance())
-                                        .contains(type.name()));
+                left.removeIf(type ->
+                        List.of(pair.operation(), pair.disturbance()).contains(type.name()));
             }
         }
     }
@@ -99,13 +97,12 @@ final class LifeSimulationTest {
         Life whole = passing(defect.during(() -> Life.of(alone("renew-certificates on=1"))));
 
         Life found =
-                defect.during(
-                        () ->
-                                Crash.allOf(whole.writes()).stream()
-                                        .map(crash -> Life.of(whole.plan(), crash))
-                                        .filter(Life::failed)
-                                        .findFirst()
-                                        .orElseThrow());
+                defect.during(() ->
+                        Crash.allOf(whole.writes()).stream()
+                                .map(crash -> Life.of(whole.plan(), crash))
+                                .filter(Life::failed)
+                                .findFirst()
+                                .orElseThrow());
 
         assertTrue(found.failure().contains("is not the key of"), found.failure());
         passing(Life.of(found.plan(), found.crash()));

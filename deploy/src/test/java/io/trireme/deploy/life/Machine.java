@@ -181,12 +181,10 @@ public final class Machine implements Hardware {
     /** Stops the server gracefully, and waits for that. */
     public void stopServer() {
         findServer()
-                .ifPresent(
-                        running -> {
-                            running.requestStop();
-                            world.scheduler()
-                                    .park(STOP_TIMEOUT, () -> !running.process().isAlive());
-                        });
+                .ifPresent(running -> {
+                    running.requestStop();
+                    world.scheduler().park(STOP_TIMEOUT, () -> !running.process().isAlive());
+                });
         serverUnit.stop("stopped");
     }
 
@@ -203,10 +201,9 @@ public final class Machine implements Hardware {
     private void runTasks() throws IOException, InterruptedException {
         launch(home());
         Runner runner =
-                Runner.ofThisMachine(
-                        _ -> {
-                            throw new AssertionError("no simulated machine has an agent");
-                        });
+                Runner.ofThisMachine(_ -> {
+                    throw new AssertionError("no simulated machine has an agent");
+                });
         var host = runner.host();
         runner.run(
                 List.of(

@@ -94,11 +94,8 @@ public final class Rolling implements Feature {
                     if (!world.administrator().type(context, () -> command.run(context))) {
                         var _ =
                                 Wait.upTo(PATIENCE)
-                                        .reaches(
-                                                () ->
-                                                        findLast()
-                                                                .filter(Rolling::advances)
-                                                                .isEmpty());
+                                        .reaches(() ->
+                                                findLast().filter(Rolling::advances).isEmpty());
                     }
                 },
                 _ -> {});
@@ -128,11 +125,10 @@ public final class Rolling implements Feature {
         }
         var submission =
                 new Operations.Submission(UUID.randomUUID().toString(), request, plan.digest());
-        return Administrator.retry(
-                () -> {
-                    client.submit(submission);
-                    return submission.id();
-                });
+        return Administrator.retry(() -> {
+            client.submit(submission);
+            return submission.id();
+        });
     }
 
     void watch(String id, Predicate<OperationStatus> enough)
@@ -142,11 +138,9 @@ public final class Rolling implements Feature {
                         "the operation",
                         () ->
                                 findLast()
-                                        .filter(
-                                                one ->
-                                                        one.id().equals(id)
-                                                                && (!advances(one)
-                                                                        || enough.test(one)))
+                                        .filter(one ->
+                                                one.id().equals(id)
+                                                        && (!advances(one) || enough.test(one)))
                                         .isPresent());
     }
 
@@ -234,12 +228,11 @@ public final class Rolling implements Feature {
                 new OperationResult(
                         "the operation",
                         idle,
-                        read(
-                                server ->
-                                        servers.get(server)
-                                                .findStatus()
-                                                .map(OperationStatus::describe)
-                                                .orElse("none"))));
+                        read(server ->
+                                servers.get(server)
+                                        .findStatus()
+                                        .map(OperationStatus::describe)
+                                        .orElse("none"))));
     }
 
     /** A finished operation has changed every server, and any other has changed none. */
@@ -257,38 +250,33 @@ public final class Rolling implements Feature {
                 type.equals(StepTypes.RESTART)
                         || start.context().round().find(StepTypes.COMMAND_TWICE).isPresent();
         read(start.reading())
-                .forEach(
-                        (server, value) -> {
-                            boolean changed = !value.equals(start.values().get(server));
-                            if (finished ? !changed : (changed && !mayChange)) {
-                                world.observe(
-                                        new Observation.Unrecovered(
-                                                "%s has %s, but %s has %s"
-                                                        .formatted(
-                                                                type,
-                                                                finished
-                                                                        ? "finished"
-                                                                        : "not finished",
-                                                                server,
-                                                                value)));
-                            }
-                        });
+                .forEach((server, value) -> {
+                    boolean changed = !value.equals(start.values().get(server));
+                    if (finished ? !changed : (changed && !mayChange)) {
+                        world.observe(
+                                new Observation.Unrecovered(
+                                        "%s has %s, but %s has %s"
+                                                .formatted(
+                                                        type,
+                                                        finished ? "finished" : "not finished",
+                                                        server,
+                                                        value)));
+                    }
+                });
     }
 
     /** Whether the round has this step, and its operation has finished. */
     boolean hasFinished(StepType type) {
-        return before.filter(
-                        start ->
-                                start.context().planned().type().equals(type) && hasFinished(start))
+        return before.filter(start ->
+                        start.context().planned().type().equals(type) && hasFinished(start))
                 .isPresent();
     }
 
     private boolean hasFinished(Before start) {
         return findLast()
-                .filter(
-                        one ->
-                                !start.operation().equals(Optional.of(one.id()))
-                                        && one.progress().phase() == Progress.Phase.FINISHED)
+                .filter(one ->
+                        !start.operation().equals(Optional.of(one.id()))
+                                && one.progress().phase() == Progress.Phase.FINISHED)
                 .isPresent();
     }
 }

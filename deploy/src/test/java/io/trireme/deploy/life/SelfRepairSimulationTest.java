@@ -25,12 +25,9 @@ final class SelfRepairSimulationTest {
                 Life.of(PlanText.parse("servers 3\nround\ndisk-damaged on=2 for=3000ms variant=4"));
         List<Crash> crashes =
                 Crash.allOf(whole.writes()).stream()
-                        .filter(
-                                crash ->
-                                        crash.kind() == Crash.Kind.KILL
-                                                && whole.writes()
-                                                        .get(crash.write())
-                                                        .endsWith("/repair"))
+                        .filter(crash ->
+                                crash.kind() == Crash.Kind.KILL
+                                        && whole.writes().get(crash.write()).endsWith("/repair"))
                         .toList();
         assertTrue(crashes.size() >= RepairRecord.Stage.values().length, whole.writes()::toString);
 

@@ -92,11 +92,9 @@ final class ServerOperations {
                         server.objects(),
                         admin);
         var observers = List.of(recoveryKey, cas, notifier, upgrades.observer(operations, cluster));
-        server.whenReady(
-                () ->
-                        server.own(
-                                OperationLoops.start(
-                                        operations, server.name(), server::leads, observers)));
+        server.whenReady(() ->
+                server.own(
+                        OperationLoops.start(operations, server.name(), server::leads, observers)));
         server.settings().start(this::isChangingSettings, _ -> server.reopen());
     }
 
@@ -112,20 +110,12 @@ final class ServerOperations {
         }
         return operations
                 .find()
-                .filter(
-                        one ->
-                                Range.closed(Duration.ZERO, REPAIR_LIMIT)
-                                        .contains(
-                                                Duration.between(
-                                                        repair.get(), one.header().started())))
-                .filter(
-                        one ->
-                                one.plan().steps().stream()
-                                        .noneMatch(
-                                                step ->
-                                                        step.task()
-                                                                .machine()
-                                                                .equals(server.name())))
+                .filter(one ->
+                        Range.closed(Duration.ZERO, REPAIR_LIMIT)
+                                .contains(Duration.between(repair.get(), one.header().started())))
+                .filter(one ->
+                        one.plan().steps().stream()
+                                .noneMatch(step -> step.task().machine().equals(server.name())))
                 .isPresent();
     }
 
@@ -141,12 +131,11 @@ final class ServerOperations {
         server.store()
                 .members()
                 .all()
-                .forEach(
-                        member ->
-                                reports.put(
-                                        member.id(),
-                                        status.findPeer(member.id())
-                                                .map(peer -> peer.settings().report())));
+                .forEach(member ->
+                        reports.put(
+                                member.id(),
+                                status.findPeer(member.id())
+                                        .map(peer -> peer.settings().report())));
         return reports;
     }
 

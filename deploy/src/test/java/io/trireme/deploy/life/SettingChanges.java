@@ -57,11 +57,10 @@ final class SettingChanges implements Feature {
     private static String describe(Map<String, SettingValue> values) {
         return KEYS.stream()
                 .map(values::get)
-                .map(
-                        one ->
-                                one != null && one.source().equals(SettingValue.CLUSTER)
-                                        ? one.text()
-                                        : "unset")
+                .map(one ->
+                        one != null && one.source().equals(SettingValue.CLUSTER)
+                                ? one.text()
+                                : "unset")
                 .toList()
                 .toString();
     }

@@ -122,10 +122,8 @@ final class SimulatedRound {
                         : List.<Feature>of()) {
             try {
                 feature.results().stream()
-                        .filter(
-                                one ->
-                                        !one.ended()
-                                                || Set.copyOf(one.byMember().values()).size() > 1)
+                        .filter(one ->
+                                !one.ended() || Set.copyOf(one.byMember().values()).size() > 1)
                         .forEach(open::add);
             } catch (IOException | StoreException e) {
                 open.add(new Observation.Unrecovered(e.toString()));

@@ -36,12 +36,11 @@ public record Status(World world, ServerProcess asked) {
             if (member.learner()) {
                 problems.add(Problem.warning("learner", member.id() + " does not vote", ""));
             }
-            peer.ifPresent(
-                    one -> {
-                        ObjectNode report = ServerReports.JSON.createObjectNode();
-                        one.sources().forEach(source -> source.addToReport(report));
-                        reports.put(member.id(), report);
-                    });
+            peer.ifPresent(one -> {
+                ObjectNode report = ServerReports.JSON.createObjectNode();
+                one.sources().forEach(source -> source.addToReport(report));
+                reports.put(member.id(), report);
+            });
         }
         var all =
                 new ServerReports(

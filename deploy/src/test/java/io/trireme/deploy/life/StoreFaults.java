@@ -84,13 +84,12 @@ final class StoreFaults implements Feature {
     private static String describe(Transaction transaction) {
         return transaction.then().stream()
                 .findFirst()
-                .map(
-                        first ->
-                                switch (first) {
-                                    case Operation.Put put -> put.key().toUtf8();
-                                    case Operation.Nested(var inner) -> describe(inner);
-                                    case Operation.Delete _, Operation.Get _ -> "a deletion";
-                                })
+                .map(first ->
+                        switch (first) {
+                            case Operation.Put put -> put.key().toUtf8();
+                            case Operation.Nested(var inner) -> describe(inner);
+                            case Operation.Delete _, Operation.Get _ -> "a deletion";
+                        })
                 .orElse("nothing");
     }
 }

@@ -109,10 +109,9 @@ final class Undeletes implements Feature {
                                                     new TreeMap<>(),
                                                     new byte[0]));
                             var _ =
-                                    Administrator.retry(
-                                            () ->
-                                                    new HistoryClient(client)
-                                                            .plan("secret", NAMESPACE, name(), 0));
+                                    Administrator.retry(() ->
+                                            new HistoryClient(client)
+                                                    .plan("secret", NAMESPACE, name(), 0));
                         });
     }
 
@@ -153,13 +152,10 @@ final class Undeletes implements Feature {
             }
             String found =
                     succeeded
-                            ? Administrator.retry(
-                                            () ->
-                                                    world.administrator()
-                                                            .client()
-                                                            .get(
-                                                                    SECRETS + "/" + name(),
-                                                                    JsonNode.class))
+                            ? Administrator.retry(() ->
+                                            world.administrator()
+                                                    .client()
+                                                    .get(SECRETS + "/" + name(), JsonNode.class))
                                     .path("type")
                                     .asString()
                             : "nothing";

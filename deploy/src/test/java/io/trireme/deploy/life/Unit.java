@@ -45,16 +45,15 @@ public final class Unit {
         failure = Optional.empty();
         process = Optional.of(started);
         Scheduler.current().trace(started.name() + " starts");
-        started.onExit(
-                () ->
-                        Scheduler.current()
-                                .after(
-                                        RESTART_PAUSE,
-                                        () -> {
-                                            if (wanted && process.equals(Optional.of(started))) {
-                                                start();
-                                            }
-                                        }));
+        started.onExit(() ->
+                Scheduler.current()
+                        .after(
+                                RESTART_PAUSE,
+                                () -> {
+                                    if (wanted && process.equals(Optional.of(started))) {
+                                        start();
+                                    }
+                                }));
         started.spawn(() -> run(started));
     }
 

@@ -53,13 +53,12 @@ public final class Workload implements Feature {
     public void begin(Round round) {
         int own = ++period;
         SimulatedProcess.current()
-                .spawn(
-                        () -> {
-                            for (long millis = 200; period == own; millis += millis / 2) {
-                                SimulatedProcess.current().spawn(this::write);
-                                Thread.sleep(millis);
-                            }
-                        });
+                .spawn(() -> {
+                    for (long millis = 200; period == own; millis += millis / 2) {
+                        SimulatedProcess.current().spawn(this::write);
+                        Thread.sleep(millis);
+                    }
+                });
     }
 
     void end() throws InterruptedException {
@@ -81,14 +80,13 @@ public final class Workload implements Feature {
         }
         servers.stream()
                 .filter(ServerProcess::leads)
-                .forEach(
-                        one ->
-                                world.observe(
-                                        new Observation.Leader(
-                                                world.now(),
-                                                "store",
-                                                one.store().status().term(),
-                                                one.name())));
+                .forEach(one ->
+                        world.observe(
+                                new Observation.Leader(
+                                        world.now(),
+                                        "store",
+                                        one.store().status().term(),
+                                        one.name())));
         ServerProcess server = world.pick(servers);
         String kind = world.pick(KINDS);
         String key = prefix(kind) + "w" + ++count;
@@ -99,14 +97,12 @@ public final class Workload implements Feature {
         inFlight++;
         var result =
                 server.process()
-                        .submit(
-                                () ->
-                                        server.encryption()
-                                                .store()
-                                                .commit(
-                                                        Transaction.put(
-                                                                Bytes.utf8(key),
-                                                                Bytes.utf8(value))));
+                        .submit(() ->
+                                server.encryption()
+                                        .store()
+                                        .commit(
+                                                Transaction.put(
+                                                        Bytes.utf8(key), Bytes.utf8(value))));
         BooleanSupplier hasEnded = () -> result.isDone() || !server.process().isAlive();
         ended.add(hasEnded);
         world.scheduler().park(AdminClient.TIMEOUT, hasEnded);

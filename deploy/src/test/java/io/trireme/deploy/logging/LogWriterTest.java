@@ -23,11 +23,10 @@ final class LogWriterTest {
         var unblocked = new CompletableFuture<Void>();
         var written = new LinkedBlockingDeque<ILoggingEvent>();
         var writer =
-                new LogWriter(
-                        event -> {
-                            unblocked.join();
-                            written.add(event);
-                        });
+                new LogWriter(event -> {
+                    unblocked.join();
+                    written.add(event);
+                });
         var logger = (Logger) LoggerFactory.getLogger(LogWriterTest.class);
         int kept = 1 + LogWriter.QUEUED_MAX;
 

@@ -62,11 +62,10 @@ final class MetricsServerIT {
         addNode("garbage", kubelets.start(() -> "<html>"));
         addNode(
                 "hanging",
-                kubelets.start(
-                        () -> {
-                            new CountDownLatch(1).await();
-                            return "";
-                        }));
+                kubelets.start(() -> {
+                    new CountDownLatch(1).await();
+                    return "";
+                }));
         server.addHollowNodes(1);
         apply("/api/v1/namespaces/shop", "{apiVersion: v1, kind: Namespace}");
         await().until(() -> get("/api/v1/namespaces/shop/serviceaccounts/default").success());
@@ -91,13 +90,13 @@ final class MetricsServerIT {
     private static String resourceMetrics() {
         long now = System.currentTimeMillis() / 1000;
         return """
-               node_cpu_usage_seconds_total %1$d %1$d000
-               node_memory_working_set_bytes 1073741824 %1$d000
-               container_cpu_usage_seconds_total{container="a",namespace="shop",pod="real"} %2$s %1$d000
-               container_memory_working_set_bytes{container="a",namespace="shop",pod="real"} 2097152 %1$d000
-               container_cpu_usage_seconds_total{container="a",namespace="shop",pod="elsewhere"} 1 %1$d000
-               container_memory_working_set_bytes{container="a",namespace="shop",pod="elsewhere"} 1 %1$d000
-               """
+        node_cpu_usage_seconds_total %1$d %1$d000
+        node_memory_working_set_bytes 1073741824 %1$d000
+        container_cpu_usage_seconds_total{container="a",namespace="shop",pod="real"} %2$s %1$d000
+        container_memory_working_set_bytes{container="a",namespace="shop",pod="real"} 2097152 %1$d000
+        container_cpu_usage_seconds_total{container="a",namespace="shop",pod="elsewhere"} 1 %1$d000
+        container_memory_working_set_bytes{container="a",namespace="shop",pod="elsewhere"} 1 %1$d000
+        """
                 .formatted(now, now / 2.0);
     }
 

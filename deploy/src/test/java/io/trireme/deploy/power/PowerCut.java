@@ -74,11 +74,10 @@ final class PowerCut {
     private CompletableFuture<Void> arm(String id) {
         var trigger = moment.trigger(random);
         return rack.disk(id)
-                .cutBefore(
-                        operation -> {
-                            lastOperation = operation.kind() + " " + operation.path();
-                            return trigger.test(operation);
-                        });
+                .cutBefore(operation -> {
+                    lastOperation = operation.kind() + " " + operation.path();
+                    return trigger.test(operation);
+                });
     }
 
     private void prepare(String first) {

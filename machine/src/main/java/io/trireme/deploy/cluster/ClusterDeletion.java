@@ -34,11 +34,8 @@ record ClusterDeletion(LocalCluster cluster) {
         Path directory = cluster.folder();
         var notes = new ArrayList<String>();
         keepRecoveryKeys()
-                .forEach(
-                        copy ->
-                                notes.add(
-                                        "kept a key of the backups outside the directory in "
-                                                + copy));
+                .forEach(copy ->
+                        notes.add("kept a key of the backups outside the directory in " + copy));
         Path record = directory.resolve(EARLIER);
         List<String> earlier =
                 Files.exists(record) ? List.of(Files.readString(record).split("/")) : List.of();

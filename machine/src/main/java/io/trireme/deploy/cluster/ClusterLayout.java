@@ -111,10 +111,8 @@ public record ClusterLayout(
 
     private static HostPort address(JsonNode node) {
         return HostPort.parse(node.asString())
-                .orElseThrow(
-                        () ->
-                                new ConfigException(
-                                        "\"" + node.asString() + "\" is not a valid address"));
+                .orElseThrow(() ->
+                        new ConfigException("\"" + node.asString() + "\" is not a valid address"));
     }
 
     ClusterLayout withKubeconfig(Path file) {

@@ -196,12 +196,9 @@ public final class ClusterProcesses {
                 arguments.addAll(List.of(BALANCER, "--bind", layout.balancer().toString()));
                 arguments.addAll(List.of("--ca", cluster.admin().ca().toString()));
                 layout.servers()
-                        .forEach(
-                                server ->
-                                        arguments.addAll(
-                                                List.of(
-                                                        "--backend",
-                                                        cluster.apiBind(server).toString())));
+                        .forEach(server ->
+                                arguments.addAll(
+                                        List.of("--backend", cluster.apiBind(server).toString())));
                 yield arguments;
             }
             case HOLLOW_NODES -> {

@@ -106,14 +106,13 @@ public final class LocalCluster {
     public static LocalCluster require(Place place) throws IOException {
         var layout =
                 ClusterLayout.find(place.folder())
-                        .orElseThrow(
-                                () ->
-                                        new ConfigException(
-                                                "no cluster in "
-                                                        + place.folder()
-                                                        + "; create one with: "
-                                                        + CommandHint.of("up", place.folder())
-                                                        + installationHint(place)));
+                        .orElseThrow(() ->
+                                new ConfigException(
+                                        "no cluster in "
+                                                + place.folder()
+                                                + "; create one with: "
+                                                + CommandHint.of("up", place.folder())
+                                                + installationHint(place)));
         return new LocalCluster(place.folder(), place.launcher(), layout);
     }
 

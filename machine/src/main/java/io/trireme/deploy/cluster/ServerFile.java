@@ -108,17 +108,17 @@ final class ServerFile {
         ClusterLayout layout = cluster.layout();
         Path folder = cluster.folder();
         return """
-               name: %s
-               cluster-id: %s
-               data-dir: %s
-               pki-dir: %s
-               members:
-               %s
-               api-bind: %s
-               etcd-bind: %s
-               etcd-members:
-               %s
-               """
+        name: %s
+        cluster-id: %s
+        data-dir: %s
+        pki-dir: %s
+        members:
+        %s
+        api-bind: %s
+        etcd-bind: %s
+        etcd-members:
+        %s
+        """
                         .formatted(
                                 server.name(),
                                 layout.clusterId(),

@@ -103,11 +103,10 @@ record LocalPlatform(LocalCluster cluster, String name) implements Platform {
     public Optional<Boot> findBoot() throws IOException {
         return cluster.processes()
                 .find(name)
-                .flatMap(
-                        init ->
-                                init.info()
-                                        .startInstant()
-                                        .map(time -> new Boot(Long.toString(init.pid()), time)));
+                .flatMap(init ->
+                        init.info()
+                                .startInstant()
+                                .map(time -> new Boot(Long.toString(init.pid()), time)));
     }
 
     @Override

@@ -96,10 +96,8 @@ record ManagedHost(Platform platform, InstantSource clock) implements Host, Host
     private void requireStartableServer() throws TaskFailedException {
         try {
             serverConfig()
-                    .ifPresent(
-                            file ->
-                                    ValidatingStarter.requireValid(
-                                            new ConfigSource(file, List.of())));
+                    .ifPresent(file ->
+                            ValidatingStarter.requireValid(new ConfigSource(file, List.of())));
         } catch (ConfigException e) {
             throw new TaskFailedException(e.getMessage(), e);
         }

@@ -166,11 +166,11 @@ public final class Runner {
         var needed = new ArrayList<>(List.of(java.toString()));
         needed.addAll(List.of(classPath.split(":")));
         return """
-            for file in %s; do
-              [ -e "$file" ] || exec %s
-            done
-            exec %s
-            """
+        for file in %s; do
+          [ -e "$file" ] || exec %s
+        done
+        exec %s
+        """
                 .formatted(quote(needed), quote(installed), quote(own));
     }
 

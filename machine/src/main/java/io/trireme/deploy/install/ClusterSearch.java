@@ -86,9 +86,8 @@ record ClusterSearch(
                 }
             }
             var obstacles = new ArrayList<String>();
-            states.forEach(
-                    (server, state) ->
-                            findObstacle(server, state, empty).ifPresent(obstacles::add));
+            states.forEach((server, state) ->
+                    findObstacle(server, state, empty).ifPresent(obstacles::add));
             if (obstacles.isEmpty()) {
                 return Optional.empty();
             }

@@ -54,11 +54,10 @@ public final class HaPreset {
         String configured = spec.settings().getOrDefault(CertificateNames.KEY, "");
         return Stream.concat(spec.names().stream(), Stream.of(configured.split(",")))
                 .map(String::strip)
-                .filter(
-                        name ->
-                                !name.isEmpty()
-                                        && !name.equals(spec.name())
-                                        && !name.equals(spec.address()))
+                .filter(name ->
+                        !name.isEmpty()
+                                && !name.equals(spec.name())
+                                && !name.equals(spec.address()))
                 .findFirst();
     }
 
@@ -69,26 +68,24 @@ public final class HaPreset {
         String address =
                 config.virtualIp()
                         .findText()
-                        .map(
-                                ip ->
-                                        "One ready server holds "
-                                                + ip
-                                                + " for the API, so all servers must be in its subnet.")
-                        .orElseGet(
-                                () ->
-                                        "Point your load balancer at port %1$d of every server, and give clients its address:\n  trireme kubeconfig --server https://%2$s"
-                                                .formatted(
-                                                        config.apiBind().port(),
-                                                        new HostPort(
-                                                                findBalancer(ha).orElseThrow(),
-                                                                config.apiBind().port())));
+                        .map(ip ->
+                                "One ready server holds "
+                                        + ip
+                                        + " for the API, so all servers must be in its subnet.")
+                        .orElseGet(() ->
+                                "Point your load balancer at port %1$d of every server, and give clients its address:\n  trireme kubeconfig --server https://%2$s"
+                                        .formatted(
+                                                config.apiBind().port(),
+                                                new HostPort(
+                                                        findBalancer(ha).orElseThrow(),
+                                                        config.apiBind().port())));
         return """
-    --ha sets %s, which joining servers inherit. It has these costs:
-      - A node that is silent for %d s loses its pods, even if only its network was down. Restarts and upgrades get more time.
-      - Each node writes to the store every second instead of every 10 s.
-    %s
-    HA level 6 needs three servers and at least two nodes; `trireme status` shows what is missing.
-    """
+        --ha sets %s, which joining servers inherit. It has these costs:
+          - A node that is silent for %d s loses its pods, even if only its network was down. Restarts and upgrades get more time.
+          - Each node writes to the store every second instead of every 10 s.
+        %s
+        HA level 6 needs three servers and at least two nodes; `trireme status` shows what is missing.
+        """
                 .formatted(
                         SETTING,
                         failover.fastGracePeriod().orElseThrow().toSeconds()

@@ -36,15 +36,13 @@ record HostFirewall(Optional<Server> server) {
 
     static HostFirewall of(Optional<ServerConfig> server) {
         return new HostFirewall(
-                server.flatMap(
-                        config ->
-                                config.network()
-                                        .clusterCidrs()
-                                        .map(
-                                                cidrs ->
-                                                        new Server(
-                                                                cidrs.blocks().getFirst().range(),
-                                                                config.apiBind().port()))));
+                server.flatMap(config ->
+                        config.network()
+                                .clusterCidrs()
+                                .map(cidrs ->
+                                        new Server(
+                                                cidrs.blocks().getFirst().range(),
+                                                config.apiBind().port()))));
     }
 
     static boolean isUfwActive(String status) {
@@ -69,27 +67,22 @@ record HostFirewall(Optional<Server> server) {
                 || UFW_RULE.matcher(status)
                         .results()
                         .filter(rule -> !rule.group(1).contains(BRIDGE))
-                        .filter(
-                                rule ->
-                                        rule.group(2).startsWith("Anywhere")
-                                                || namesPods(rule.group(2)))
-                        .anyMatch(
-                                rule ->
-                                        rule.group(1).startsWith("Anywhere")
-                                                || namesPort(rule.group(1), own.apiPort()));
+                        .filter(rule ->
+                                rule.group(2).startsWith("Anywhere") || namesPods(rule.group(2)))
+                        .anyMatch(rule ->
+                                rule.group(1).startsWith("Anywhere")
+                                        || namesPort(rule.group(1), own.apiPort()));
     }
 
     private static boolean namesPort(String target, int port) {
         return UFW_PORTS
                 .matcher(target)
                 .results()
-                .anyMatch(
-                        ports ->
-                                Integer.parseInt(ports.group(1)) <= port
-                                        && port
-                                                <= Integer.parseInt(
-                                                        ports.group(
-                                                                ports.group(2) == null ? 1 : 2)));
+                .anyMatch(ports ->
+                        Integer.parseInt(ports.group(1)) <= port
+                                && port
+                                        <= Integer.parseInt(
+                                                ports.group(ports.group(2) == null ? 1 : 2)));
     }
 
     List<String> ufwCommands() {
@@ -118,20 +111,16 @@ record HostFirewall(Optional<Server> server) {
                         .toList();
         boolean fromPods =
                 open.stream()
-                                .anyMatch(
-                                        line ->
-                                                line.startsWith("interfaces:")
-                                                        && line.contains(BRIDGE))
+                                .anyMatch(line ->
+                                        line.startsWith("interfaces:") && line.contains(BRIDGE))
                         && open.stream()
                                 .anyMatch(line -> line.startsWith("sources:") && namesPods(line));
         boolean toPods =
                 active(policies)
                         .flatMap(String::lines)
-                        .anyMatch(
-                                line ->
-                                        line.matches(".*destination address=\\S+ accept")
-                                                && namesPods(
-                                                        line.replaceFirst(".*destination", "")));
+                        .anyMatch(line ->
+                                line.matches(".*destination address=\\S+ accept")
+                                        && namesPods(line.replaceFirst(".*destination", "")));
         return fromPods && toPods
                 ? Optional.empty()
                 : Optional.of(problem("firewalld", firewalldCommands()));
@@ -180,10 +169,9 @@ record HostFirewall(Optional<Server> server) {
     static List<String> suspects(String ruleset) {
         return Stream.of(ruleset.split("(?m)^(?=table )"))
                 .filter(table -> DROPS.matcher(table).find() && !table.contains(BRIDGE))
-                .map(
-                        table ->
-                                "the firewall (%s) may drop pods' traffic; it must accept all from %s, admit the cluster-cidr to the API's port, and forward to the cluster-cidr (docs/getting-started/install.md has the commands)"
-                                        .formatted(table.substring(0, table.indexOf(" {")), BRIDGE))
+                .map(table ->
+                        "the firewall (%s) may drop pods' traffic; it must accept all from %s, admit the cluster-cidr to the API's port, and forward to the cluster-cidr (docs/getting-started/install.md has the commands)"
+                                .formatted(table.substring(0, table.indexOf(" {")), BRIDGE))
                 .toList();
     }
 }

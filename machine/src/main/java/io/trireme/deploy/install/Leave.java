@@ -143,14 +143,13 @@ public final class Leave {
         var aside = KeptState.at(files, machine.now(), elsewhere, keysElsewhere);
         Optional<String> keeps = aside.describe();
         // The cleanup does it, once it has stopped the server.
-        keeps.ifPresent(
-                what ->
-                        steps.add(
-                                new Step(
-                                        "keep "
-                                                + what
-                                                + "; they may be the last copy, so delete them yourself",
-                                        () -> {})));
+        keeps.ifPresent(what ->
+                steps.add(
+                        new Step(
+                                "keep "
+                                        + what
+                                        + "; they may be the last copy, so delete them yourself",
+                                () -> {})));
         Optional<Path> archive =
                 server.filter(_ -> elsewhere == Elsewhere.KEYS_AND_DATA)
                         .map(config -> new BackupDirectory(config).archive());
@@ -265,19 +264,17 @@ public final class Leave {
             requireDeleteCluster(server.get());
             return;
         }
-        server.ifPresent(
-                config ->
-                        machine.result(
-                                "If `trireme status` on another server still lists this machine, run there: trireme store member remove "
-                                        + config.name()));
+        server.ifPresent(config ->
+                machine.result(
+                        "If `trireme status` on another server still lists this machine, run there: trireme store member remove "
+                                + config.name()));
         machine.findAgent()
-                .ifPresent(
-                        agent ->
-                                machine.result(
-                                        "The cluster keeps this node. If no machine will use its name, run: kubectl delete node "
-                                                + agent.nodeName()
-                                                + "\n"
-                                                + RejoinCommands.FENCED_POD_REMEDY));
+                .ifPresent(agent ->
+                        machine.result(
+                                "The cluster keeps this node. If no machine will use its name, run: kubectl delete node "
+                                        + agent.nodeName()
+                                        + "\n"
+                                        + RejoinCommands.FENCED_POD_REMEDY));
     }
 
     private void planServer(ServerConfig server, Optional<NodeRemoval> node)

@@ -44,10 +44,8 @@ public record LocalProblems(ServerConfig server) {
         if (server.dataDir().equals(MachineFiles.SYSTEM.store())) {
             MachineFiles.SYSTEM
                     .findLinkProblem()
-                    .ifPresent(
-                            text ->
-                                    obstacles.add(
-                                            Problem.error("data-directory-linked", text, "")));
+                    .ifPresent(text ->
+                            obstacles.add(Problem.error("data-directory-linked", text, "")));
         }
         // A running server without data gets it from the leader, when it joins or repairs itself.
         Optional<ServerStatus> running = findRunning(status);
@@ -67,10 +65,8 @@ public record LocalProblems(ServerConfig server) {
                             ? ""
                             : ". If the other servers have moved too, or are lost, run `sudo trireme recover --address NEW_ADDRESS` on one server instead";
             findLostAddress()
-                    .ifPresent(
-                            problem ->
-                                    obstacles.add(
-                                            Problem.error("address-lost", problem + allMoved, "")));
+                    .ifPresent(problem ->
+                            obstacles.add(Problem.error("address-lost", problem + allMoved, "")));
         }
         if (running.isPresent() && !running.get().ready()) {
             status.raftLeader()
@@ -91,18 +87,14 @@ public record LocalProblems(ServerConfig server) {
     /** The configuration was edited by hand, or a revert of the other servers undid a move. */
     private Optional<Problem> findUnrecordedAddress(String leader) {
         return Membership.findOutdatedAddress(server, Membership.listedBy(server, leader))
-                .map(
-                        recorded ->
-                                Problem.error(
-                                                "address-not-recorded",
-                                                "%s listens on %s, but the cluster has recorded the address %s for it"
-                                                        .formatted(
-                                                                server.name(),
-                                                                server.raftBind(),
-                                                                recorded),
-                                                "sudo trireme set-address "
-                                                        + server.raftBind().host())
-                                        .on(server.name()));
+                .map(recorded ->
+                        Problem.error(
+                                        "address-not-recorded",
+                                        "%s listens on %s, but the cluster has recorded the address %s for it"
+                                                .formatted(
+                                                        server.name(), server.raftBind(), recorded),
+                                        "sudo trireme set-address " + server.raftBind().host())
+                                .on(server.name()));
     }
 
     /** A server with peers claims an empty directory while it waits for them. */

@@ -344,10 +344,8 @@ public final class Machine implements AutoCloseable {
                         "the node's certificate",
                         () ->
                                 access.findUnexpiredTls(now())
-                                        .orElseThrow(
-                                                () ->
-                                                        new NotYetException(
-                                                                "the agent has no valid one")));
+                                        .orElseThrow(() ->
+                                                new NotYetException("the agent has no valid one")));
         var servers =
                 Stream.concat(Stream.of(through), serversOf(agent).stream()).distinct().toList();
         try (var node = new JoinClient(servers, tls)) {
@@ -436,10 +434,9 @@ public final class Machine implements AutoCloseable {
             // Ready only says that the runtime has no network, and not why.
             NodeCondition cause =
                     conditions.stream()
-                            .filter(
-                                    one ->
-                                            one.getType().equals("NetworkUnavailable")
-                                                    && one.getStatus().equals("True"))
+                            .filter(one ->
+                                    one.getType().equals("NetworkUnavailable")
+                                            && one.getStatus().equals("True"))
                             .findAny()
                             .orElse(ready);
             throw new NotYetException("it is not Ready: " + cause.getMessage());

@@ -26,31 +26,22 @@ public final class MachineAddress {
      */
     public static String choose(Optional<String> given) throws IOException {
         String text =
-                given.or(
-                                () ->
-                                        DefaultRoute.address(StandardProtocolFamily.INET)
-                                                .or(
-                                                        () ->
-                                                                DefaultRoute.address(
-                                                                        StandardProtocolFamily
-                                                                                .INET6))
-                                                .map(
-                                                        found ->
-                                                                found.getHostAddress()
-                                                                        .split("%", 2)[0]))
-                        .orElseThrow(
-                                () ->
-                                        new RejectedException(
-                                                "this machine has no default route; pass its address with --address"));
+                given.or(() ->
+                                DefaultRoute.address(StandardProtocolFamily.INET)
+                                        .or(() ->
+                                                DefaultRoute.address(StandardProtocolFamily.INET6))
+                                        .map(found -> found.getHostAddress().split("%", 2)[0]))
+                        .orElseThrow(() ->
+                                new RejectedException(
+                                        "this machine has no default route; pass its address with --address"));
         String address =
                 IpAddress.findStrict(text)
                         .filter(IpAddress::isGlobalUnicast)
-                        .orElseThrow(
-                                () ->
-                                        new ConfigException(
-                                                "--address \""
-                                                        + text
-                                                        + "\" must be an IP address that other machines can reach"))
+                        .orElseThrow(() ->
+                                new ConfigException(
+                                        "--address \""
+                                                + text
+                                                + "\" must be an IP address that other machines can reach"))
                         .canonical();
         if (NetworkInterface.getByInetAddress(InetAddress.ofLiteral(address)) == null) {
             throw new ConfigException(

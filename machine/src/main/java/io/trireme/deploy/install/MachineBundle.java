@@ -91,10 +91,9 @@ public final class MachineBundle {
                                     Endpoint.of(
                                             Machine.serversOf(agent),
                                             access.findTls()
-                                                    .orElseThrow(
-                                                            () ->
-                                                                    new IOException(
-                                                                            "the agent has not joined")))));
+                                                    .orElseThrow(() ->
+                                                            new IOException(
+                                                                    "the agent has not joined")))));
         } catch (IOException | ConfigException | AgentConfigException e) {
             items.add(
                     new BundleItem(

@@ -112,10 +112,9 @@ public final class MachineCheck {
         SSLContext tls =
                 new AgentAccess(agent.dataDirectory(), agent.nodeName())
                         .findTls()
-                        .orElseThrow(
-                                () ->
-                                        new RejectedException(
-                                                "this node has not joined; run `trireme join` again"));
+                        .orElseThrow(() ->
+                                new RejectedException(
+                                        "this node has not joined; run `trireme join` again"));
         return check.asNode(agent, Machine.serversOf(agent), tls);
     }
 }

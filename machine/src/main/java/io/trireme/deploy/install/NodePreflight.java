@@ -149,11 +149,10 @@ final class NodePreflight {
     void checkCni(ContainerdConfig runtime, Path configDirectory, List<Path> installed) {
         runtime.findCniConfigDirectory()
                 .filter(read -> !realPath(read).equals(realPath(configDirectory)))
-                .ifPresent(
-                        read ->
-                                checks.fail(
-                                        "containerd reads CNI configuration from %s, and the agent writes to %s; change conf_dir in /etc/containerd/config.toml, and restart containerd"
-                                                .formatted(read, configDirectory)));
+                .ifPresent(read ->
+                        checks.fail(
+                                "containerd reads CNI configuration from %s, and the agent writes to %s; change conf_dir in /etc/containerd/config.toml, and restart containerd"
+                                        .formatted(read, configDirectory)));
         List<Path> searched = runtime.cniPluginDirectories();
         if (searched.isEmpty()) {
             if (!missingPlugins(installed).isEmpty()) {
@@ -171,10 +170,9 @@ final class NodePreflight {
                     installed.stream()
                             .filter(directory -> missingPlugins(List.of(directory)).isEmpty())
                             .findFirst()
-                            .map(
-                                    source ->
-                                            "run: mkdir -p %1$s && cp -n %2$s/* %1$s/"
-                                                    .formatted(target, source))
+                            .map(source ->
+                                    "run: mkdir -p %1$s && cp -n %2$s/* %1$s/"
+                                            .formatted(target, source))
                             .orElse(
                                     "install the package containernetworking-plugins, or unpack a release of github.com/containernetworking/plugins there");
             checks.fail(
@@ -203,13 +201,10 @@ final class NodePreflight {
 
     private static List<String> missingPlugins(List<Path> directories) {
         return CNI_PLUGINS.stream()
-                .filter(
-                        plugin ->
-                                directories.stream()
-                                        .noneMatch(
-                                                directory ->
-                                                        Files.isExecutable(
-                                                                directory.resolve(plugin))))
+                .filter(plugin ->
+                        directories.stream()
+                                .noneMatch(
+                                        directory -> Files.isExecutable(directory.resolve(plugin))))
                 .toList();
     }
 

@@ -74,16 +74,13 @@ final class NodeRemoval implements AutoCloseable {
         waiter.until(
                 "the cordon",
                 () ->
-                        ignoringNotFound(
-                                () ->
-                                        client.api()
-                                                .resource(Node.class)
-                                                .patch(
-                                                        new ObjectKey("", name),
-                                                        PatchType.MERGE,
-                                                        Map.of(
-                                                                "spec",
-                                                                Map.of("unschedulable", true)))));
+                        ignoringNotFound(() ->
+                                client.api()
+                                        .resource(Node.class)
+                                        .patch(
+                                                new ObjectKey("", name),
+                                                PatchType.MERGE,
+                                                Map.of("spec", Map.of("unschedulable", true)))));
         var pods = new ArrayList<Pod>();
         String drain = "the drain of node " + name + ", which stays cordoned";
         // Pods may have arrived since the plan.

@@ -89,20 +89,16 @@ public record OldServers(List<HostPort> apis) {
             }
             return old.members()
                     .valueStream()
-                    .filter(
-                            member ->
-                                    HostPort.parse(member.path("address").asString())
-                                            .map(HostPort::socketAddress)
-                                            .equals(
-                                                    Optional.of(
-                                                            restored.raftBind().socketAddress())))
+                    .filter(member ->
+                            HostPort.parse(member.path("address").asString())
+                                    .map(HostPort::socketAddress)
+                                    .equals(Optional.of(restored.raftBind().socketAddress())))
                     .findFirst()
-                    .map(
-                            member ->
-                                    ("the backup's cluster still has a quorum at %1$s, and a restore at the address of its member %2$s would stop it."
-                                                    + " To replace only this server, run `trireme store member remove %2$s` and `trireme token create --server --node %2$s` there, and join."
-                                                    + " To go back to the backup, stop all other servers first")
-                                            .formatted(api, member.path("name").asString()));
+                    .map(member ->
+                            ("the backup's cluster still has a quorum at %1$s, and a restore at the address of its member %2$s would stop it."
+                                            + " To replace only this server, run `trireme store member remove %2$s` and `trireme token create --server --node %2$s` there, and join."
+                                            + " To go back to the backup, stop all other servers first")
+                                    .formatted(api, member.path("name").asString()));
         } catch (ApiUnreachableException | ApiClientException _) {
             return Optional.empty();
         }

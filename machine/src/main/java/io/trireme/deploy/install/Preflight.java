@@ -52,12 +52,11 @@ final class Preflight {
                 .flatMap(Optional::stream)
                 .filter(file -> !Files.isReadable(file) && !SettingsCopy.owns(server, file))
                 .filter(file -> !ConfiguredFiles.isRestored(server, file))
-                .forEach(
-                        file ->
-                                failures.add(
-                                        "the configuration names "
-                                                + file
-                                                + ", which every server needs; copy it to this machine"));
+                .forEach(file ->
+                        failures.add(
+                                "the configuration names "
+                                        + file
+                                        + ", which every server needs; copy it to this machine"));
     }
 
     /** A first run would take a running service for its own, and stop it after a failure. */

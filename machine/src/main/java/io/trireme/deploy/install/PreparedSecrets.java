@@ -164,20 +164,18 @@ public record PreparedSecrets(
     Optional<String> findFoundingObstacle(Instant now) {
         return foundingDeadline
                 .filter(now::isAfter)
-                .map(
-                        deadline ->
-                                "the secrets file could create a cluster only until "
-                                        + deadline.truncatedTo(ChronoUnit.SECONDS));
+                .map(deadline ->
+                        "the secrets file could create a cluster only until "
+                                + deadline.truncatedTo(ChronoUnit.SECONDS));
     }
 
     /** The time from which the cluster rejects the file. */
     Optional<Instant> findExpiry() {
-        return setup.map(
-                one ->
-                        Pem.certificates(one.admin().certificate().getBytes(UTF_8))
-                                .getFirst()
-                                .getNotAfter()
-                                .toInstant());
+        return setup.map(one ->
+                Pem.certificates(one.admin().certificate().getBytes(UTF_8))
+                        .getFirst()
+                        .getNotAfter()
+                        .toInstant());
     }
 
     public CaHash caHash() {

@@ -175,19 +175,18 @@ public final class Recover {
                 Writes that this server did not receive are lost, even acknowledged ones.%s
                 If another server's disk has survived, run `trireme recover --dry-run` there too, and recover
                 on one server only: the one whose log ends in the highest term and, of those, with the highest entry.
-                Make sure that the other servers are off, and not only cut off from this one."""
+                Make sure that the other servers are off, and not only cut off from this one.\
+                """
                         .formatted(
                                 old.name(),
                                 options.address().map(", at "::concat).orElse(""),
                                 old.dataDir(),
                                 survivors
                                         .lastQuorum()
-                                        .map(
-                                                time ->
-                                                        "\nThe cluster was last seen working at "
-                                                                + time.truncatedTo(
-                                                                        ChronoUnit.SECONDS)
-                                                                + ".")
+                                        .map(time ->
+                                                "\nThe cluster was last seen working at "
+                                                        + time.truncatedTo(ChronoUnit.SECONDS)
+                                                        + ".")
                                         .orElse("")));
         if (old.backups().archive().offSite().isPresent() && !options.allowLoss()) {
             progress.accept(
@@ -326,10 +325,9 @@ public final class Recover {
     private void warnOfOldSubnet(ServerConfig server) throws IOException {
         findNewSubnet()
                 .filter(subnet -> !RecoveredConfig.allows(server, subnet))
-                .ifPresent(
-                        subnet ->
-                                progress.accept(
-                                        "warning: logs and exec fail in the new subnet until you run: trireme config set --allow-downtime allowed-destinations="
-                                                + RecoveredConfig.allowedWith(server, subnet)));
+                .ifPresent(subnet ->
+                        progress.accept(
+                                "warning: logs and exec fail in the new subnet until you run: trireme config set --allow-downtime allowed-destinations="
+                                        + RecoveredConfig.allowedWith(server, subnet)));
     }
 }

@@ -41,11 +41,9 @@ record RedundantCopies(MachineFiles files, ServerConfig server) {
         var directory = new BackupDirectory(server);
         return server.backups().directory().equals(files.backups())
                 && elsewhere.stream()
-                        .anyMatch(
-                                backup ->
-                                        backup.secrets()
-                                                && directory.isOfOtherServer(
-                                                        Path.of(backup.file())));
+                        .anyMatch(backup ->
+                                backup.secrets()
+                                        && directory.isOfOtherServer(Path.of(backup.file())));
     }
 
     /** The keys of this cluster that an earlier {@code leave} has kept. */

@@ -58,11 +58,10 @@ public record RejoinCommands(
         var text =
                 new StringBuilder(
                         "\nThe cluster works again. It survives no failure until it has three servers.\nTo each command below, add the options of that machine's first join, such as --no-agent or --agent-arg.\n");
-        formerServers.forEach(
-                (name, command) ->
-                        text.append(
-                                "\nOn %s after `trireme leave --force`, or on its replacement:\n    %s\n"
-                                        .formatted(name, command)));
+        formerServers.forEach((name, command) ->
+                text.append(
+                        "\nOn %s after `trireme leave --force`, or on its replacement:\n    %s\n"
+                                .formatted(name, command)));
         return text
                 + """
 
@@ -74,7 +73,8 @@ public record RejoinCommands(
 
                 The tokens expire in %d hours.
                 For a machine that will not return, run: kubectl delete node NAME
-                %s"""
+                %s\
+                """
                         .formatted(server, worker, LIFETIME.toHours(), FENCED_POD_REMEDY);
     }
 }

@@ -152,10 +152,9 @@ final class ServerSettings {
                 .filter(key -> key.equals("service-cidr") || machine.runsPodNetwork())
                 .filter(key -> overlaps(ranges.get(key), subnet))
                 .findFirst()
-                .map(
-                        key ->
-                                "this machine's network %s overlaps the cluster's %s %s, which cannot be changed; move the machine to another subnet"
-                                        .formatted(subnet, key, ranges.get(key)));
+                .map(key ->
+                        "this machine's network %s overlaps the cluster's %s %s, which cannot be changed; move the machine to another subnet"
+                                .formatted(subnet, key, ranges.get(key)));
     }
 
     private static boolean overlaps(Object setting, IpRange subnet) {

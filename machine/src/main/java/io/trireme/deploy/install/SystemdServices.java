@@ -239,13 +239,12 @@ final class SystemdServices implements Services {
 
     private boolean hasUnit(String unit) {
         return Stream.of("etc", "usr/lib", "lib")
-                .anyMatch(
-                        base ->
-                                Files.exists(
-                                        files.root()
-                                                .resolve(base)
-                                                .resolve("systemd/system")
-                                                .resolve(unit)));
+                .anyMatch(base ->
+                        Files.exists(
+                                files.root()
+                                        .resolve(base)
+                                        .resolve("systemd/system")
+                                        .resolve(unit)));
     }
 
     private Path ownUnit(String unit) {

@@ -21,12 +21,11 @@ public final class WorkerAddress {
         String address =
                 IpAddress.findStrict(host)
                         .filter(IpAddress::isGlobalUnicast)
-                        .orElseThrow(
-                                () ->
-                                        new ConfigException(
-                                                "a worker needs an IP address that other machines can reach, which "
-                                                        + host
-                                                        + " is not; nothing was changed"))
+                        .orElseThrow(() ->
+                                new ConfigException(
+                                        "a worker needs an IP address that other machines can reach, which "
+                                                + host
+                                                + " is not; nothing was changed"))
                         .canonical();
         AgentEnv before = AgentEnv.read(files);
         if (!dryRun) {

@@ -70,7 +70,8 @@ record ClusterNetwork(Namespaces namespaces, AddressPlan addresses) {
                 link set lo up
                 address replace %2$s/24 dev %1$s
                 link set %1$s group 116 up
-                route replace default via %3$s"""
+                route replace default via %3$s\
+                """
                         .formatted(NODE_INTERFACE, address, GATEWAY));
         node.sysctl(1, "ipv4/conf/" + NODE_INTERFACE + "/proxy_arp");
         node.sysctl(0, "ipv4/neigh/" + NODE_INTERFACE + "/proxy_delay");

@@ -202,11 +202,10 @@ public final class ContainerdCluster {
         ProcessHandle holder =
                 processes
                         .find(NETWORK)
-                        .orElseThrow(
-                                () ->
-                                        new RejectedException(
-                                                "the cluster is not running; start it with: sudo "
-                                                        + CommandHint.of("up", cluster.folder())));
+                        .orElseThrow(() ->
+                                new RejectedException(
+                                        "the cluster is not running; start it with: sudo "
+                                                + CommandHint.of("up", cluster.folder())));
         return Namespaces.of(holder);
     }
 

@@ -211,11 +211,10 @@ final class LocalNode {
     private ProcessHandle require(String process) throws IOException {
         return cluster.processes()
                 .find(process)
-                .orElseThrow(
-                        () ->
-                                new RejectedException(
-                                        process
-                                                + " is not running; start it with: sudo "
-                                                + CommandHint.of("up", cluster.folder())));
+                .orElseThrow(() ->
+                        new RejectedException(
+                                process
+                                        + " is not running; start it with: sudo "
+                                        + CommandHint.of("up", cluster.folder())));
     }
 }

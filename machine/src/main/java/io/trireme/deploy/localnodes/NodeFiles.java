@@ -61,23 +61,23 @@ record NodeFiles(LocalCluster cluster, String node) {
      */
     private static String containerdToml(Path cniPlugins) {
         return """
-            # Written by `trireme up` when the node boots.
-            version = 2
-            root = "/run/containerd-root"
-            state = "/run/containerd"
-            imports = []
-            # This plugin would create /opt/containerd on the host.
-            disabled_plugins = ["io.containerd.internal.v1.opt"]
+        # Written by `trireme up` when the node boots.
+        version = 2
+        root = "/run/containerd-root"
+        state = "/run/containerd"
+        imports = []
+        # This plugin would create /opt/containerd on the host.
+        disabled_plugins = ["io.containerd.internal.v1.opt"]
 
-            [plugins."io.containerd.grpc.v1.cri"]
-            sandbox_image = "%s"
-            # Lowering an OOM score needs CAP_SYS_RESOURCE, which root in a container may lack.
-            restrict_oom_score_adj = true
-            # Profiles would be loaded for the whole machine.
-            disable_apparmor = true
-            cni = { bin_dir = "%s", conf_dir = "/etc/cni/net.d" }
-            registry = { config_path = "/run/trireme/cluster/certs.d" }
-            """
+        [plugins."io.containerd.grpc.v1.cri"]
+        sandbox_image = "%s"
+        # Lowering an OOM score needs CAP_SYS_RESOURCE, which root in a container may lack.
+        restrict_oom_score_adj = true
+        # Profiles would be loaded for the whole machine.
+        disable_apparmor = true
+        cni = { bin_dir = "%s", conf_dir = "/etc/cni/net.d" }
+        registry = { config_path = "/run/trireme/cluster/certs.d" }
+        """
                 .formatted(BusyboxImages.PAUSE, cniPlugins);
     }
 

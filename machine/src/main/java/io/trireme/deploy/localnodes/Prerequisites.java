@@ -96,11 +96,8 @@ public final class Prerequisites {
     private static Optional<Path> findCniDirectory() {
         return CNI_DIRECTORIES.stream()
                 .map(Path::of)
-                .filter(
-                        directory ->
-                                CNI_PLUGINS.stream()
-                                        .map(directory::resolve)
-                                        .allMatch(Files::isExecutable))
+                .filter(directory ->
+                        CNI_PLUGINS.stream().map(directory::resolve).allMatch(Files::isExecutable))
                 .findFirst();
     }
 }

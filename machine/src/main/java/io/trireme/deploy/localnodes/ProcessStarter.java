@@ -131,11 +131,10 @@ final class ProcessStarter {
     private static void isolate(Map<String, String> environment) {
         environment
                 .keySet()
-                .removeIf(
-                        key ->
-                                !key.startsWith("TRIREME_")
-                                        && !key.startsWith("LC_")
-                                        && !key.equals("LANG"));
+                .removeIf(key ->
+                        !key.startsWith("TRIREME_")
+                                && !key.startsWith("LC_")
+                                && !key.equals("LANG"));
         environment.put("PATH", String.join(":", Prerequisites.searchPath()));
         environment.put("JAVA_HOME", System.getProperty("java.home"));
     }

@@ -54,12 +54,8 @@ public final class ApiItems {
     /** The part of {@link #server} that another server can forward. */
     public static List<BundleItem> reports(String directory, Connector server) {
         return Stream.of("status", "cluster", "members", "events")
-                .map(
-                        route ->
-                                text(
-                                        directory + "/" + route + ".json",
-                                        server,
-                                        "/trireme/v1/" + route))
+                .map(route ->
+                        text(directory + "/" + route + ".json", server, "/trireme/v1/" + route))
                 .toList();
     }
 

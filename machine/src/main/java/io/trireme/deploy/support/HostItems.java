@@ -78,10 +78,8 @@ public final class HostItems {
         // jcmd sends SIGQUIT, which would end any other program.
         long pid =
                 process.filter(one -> one.info().command().orElse("").contains("/bin/java"))
-                        .orElseThrow(
-                                () ->
-                                        new IOException(
-                                                "its JVM is not running, or is another user's"))
+                        .orElseThrow(() ->
+                                new IOException("its JVM is not running, or is another user's"))
                         .pid();
         String file = "/tmp/trireme-threads-" + UUID.randomUUID();
         // A systemd unit and a local node have a /tmp of their own.

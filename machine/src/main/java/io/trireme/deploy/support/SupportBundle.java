@@ -58,13 +58,12 @@ public final class SupportBundle {
     public Report write(Path target, List<BundleItem> items) throws IOException {
         try (var file = NewFile.begin(target)) {
             var report = new Report(file.target().toString(), new TreeSet<>(), new TreeMap<>());
-            file.write(
-                    out -> {
-                        var zip = new ZipOutputStream(out);
-                        collect(items, zip, report);
-                        add(zip, INDEX, index(report).getBytes(UTF_8));
-                        zip.finish();
-                    });
+            file.write(out -> {
+                var zip = new ZipOutputStream(out);
+                collect(items, zip, report);
+                add(zip, INDEX, index(report).getBytes(UTF_8));
+                zip.finish();
+            });
             file.keep();
             return report;
         }

@@ -377,10 +377,9 @@ final class MachineCleanupTest {
                 assertThrows(
                         IOException.class,
                         () ->
-                                leave.run(
-                                        question -> {
-                                            throw new IOException(question);
-                                        }));
+                                leave.run(question -> {
+                                    throw new IOException(question);
+                                }));
 
         assertEquals(
                 "Take this machine out of the cluster at https://192.0.2.11:6443?",
@@ -584,10 +583,9 @@ final class MachineCleanupTest {
                 IOException.class,
                 "no quorum",
                 () ->
-                        failInstallation(
-                                () -> {
-                                    throw new IOException("unreachable");
-                                }));
+                        failInstallation(() -> {
+                            throw new IOException("unreachable");
+                        }));
 
         assertTrue(MachineFiles.hasContent(files.store()));
         assertEquals(Set.of(Service.SERVER), running);

@@ -31,12 +31,11 @@ final class MemberRemovalPlanTest {
             String members, MemberRemovalPlan expected) {
         var peers =
                 IntStream.range(0, members.length())
-                        .mapToObj(
-                                i ->
-                                        new Peer(
-                                                "s" + i,
-                                                members.charAt(i) != 'l',
-                                                members.charAt(i) != 'x'))
+                        .mapToObj(i ->
+                                new Peer(
+                                        "s" + i,
+                                        members.charAt(i) != 'l',
+                                        members.charAt(i) != 'x'))
                         .toList();
         assertEquals(expected, MemberRemovalPlan.of("s0", peers));
         assertEquals(MemberRemovalPlan.NOT_A_MEMBER, MemberRemovalPlan.of("other", peers));

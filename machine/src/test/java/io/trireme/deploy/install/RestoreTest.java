@@ -34,16 +34,16 @@ final class RestoreTest {
                 Files.writeString(
                         old.resolve("server.yaml"),
                         """
-                name: old
-                cluster-id: memory
-                data-dir: %1$s/store
-                pki-dir: %1$s
-                members: {old: "198.51.100.7:2380"}
-                api-bind: 0.0.0.0:6443
-                allowed-destinations: [198.51.100.0/24, 10.244.0.0/16]
-                max-txn-ops: 64
-                backup-retention: 2
-                """
+                        name: old
+                        cluster-id: memory
+                        data-dir: %1$s/store
+                        pki-dir: %1$s
+                        members: {old: "198.51.100.7:2380"}
+                        api-bind: 0.0.0.0:6443
+                        allowed-destinations: [198.51.100.0/24, 10.244.0.0/16]
+                        max-txn-ops: 64
+                        backup-retention: 2
+                        """
                                 .formatted(old));
         Path file = old.resolve("backup");
         try (var store = new InMemoryStore();

@@ -30,11 +30,9 @@ final class RelayedPortIT {
         try (var _ = RelayedPort.open(outside, inside, SocketChannel::open, new Semaphore(100))) {
             for (int outage = 0; outage < 2; outage++) {
                 await().atMost(LIMIT)
-                        .untilAsserted(
-                                () ->
-                                        assertThrows(
-                                                ConnectException.class,
-                                                () -> connect(outside).close()));
+                        .untilAsserted(() ->
+                                assertThrows(
+                                        ConnectException.class, () -> connect(outside).close()));
                 assertForwards(outside, inside);
             }
         }

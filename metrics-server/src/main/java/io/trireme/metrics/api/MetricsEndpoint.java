@@ -74,10 +74,8 @@ record MetricsEndpoint(ClusterUsage usage, InstantSource clock) {
         }
         return measure(kind, List.of(object.get()))
                 .findAny()
-                .orElseThrow(
-                        () ->
-                                new ApiStatusException(
-                                        ApiStatus.notFound(kind.resource(), info.name())));
+                .orElseThrow(() ->
+                        new ApiStatusException(ApiStatus.notFound(kind.resource(), info.name())));
     }
 
     private Stream<Measured> list(

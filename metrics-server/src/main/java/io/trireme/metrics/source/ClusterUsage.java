@@ -25,17 +25,11 @@ public record ClusterUsage(
     public Stream<Measured> ofNodes(List<ObjectIndex.Entry> nodes) {
         Map<String, Usage> hollow = hollowUsage(nodes);
         return nodes.stream()
-                .flatMap(
-                        node ->
-                                Optional.ofNullable(hollow.get(node.name()))
-                                        .or(() -> scraper.usage(node.name()).findNode())
-                                        .map(
-                                                usage ->
-                                                        measured(
-                                                                node,
-                                                                usage,
-                                                                Collections.emptySortedMap()))
-                                        .stream());
+                .flatMap(node ->
+                        Optional.ofNullable(hollow.get(node.name()))
+                                .or(() -> scraper.usage(node.name()).findNode())
+                                .map(usage -> measured(node, usage, Collections.emptySortedMap()))
+                                .stream());
     }
 
     /** Those of the pods that have a usage. Each is computed when the stream reaches it. */

@@ -17,10 +17,11 @@ final class NodeSourceTest {
                         new JsonMapper()
                                 .readTree(
                                         """
-            {"metadata": {"name": "n", "annotations": {"alpha.kubernetes.io/provided-node-ip": "192.0.2.1"}},
-             "status": {"addresses": [{"type": "ExternalIP", "address": "192.0.2.1"}],
-                        "conditions": [{"type": "Ready", "status": "True"}],
-                        "daemonEndpoints": {"kubeletEndpoint": {"Port": 10250}}}}""");
+                                        {"metadata": {"name": "n", "annotations": {"alpha.kubernetes.io/provided-node-ip": "192.0.2.1"}},
+                                         "status": {"addresses": [{"type": "ExternalIP", "address": "192.0.2.1"}],
+                                                    "conditions": [{"type": "Ready", "status": "True"}],
+                                                    "daemonEndpoints": {"kubeletEndpoint": {"Port": 10250}}}}\
+                                        """);
 
         var source = (NodeSource.Kubelet) NodeSource.of(node);
 

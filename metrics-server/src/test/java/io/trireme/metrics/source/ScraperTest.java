@@ -55,9 +55,9 @@ final class ScraperTest {
             default -> {}
         }
         return """
-               node_cpu_usage_seconds_total %1$d %1$d0000
-               node_memory_working_set_bytes 1 %1$d0000
-               """
+        node_cpu_usage_seconds_total %1$d %1$d0000
+        node_memory_working_set_bytes 1 %1$d0000
+        """
                 .formatted(count)
                 .getBytes(UTF_8);
     }
@@ -65,14 +65,11 @@ final class ScraperTest {
     private void sync(String... names) {
         scraper.sync(
                 Stream.of(names)
-                        .<NodeSource>map(
-                                name ->
-                                        new NodeSource.Kubelet(
-                                                name,
-                                                JsonNodeFactory.instance
-                                                        .objectNode()
-                                                        .put("name", name),
-                                                2))
+                        .<NodeSource>map(name ->
+                                new NodeSource.Kubelet(
+                                        name,
+                                        JsonNodeFactory.instance.objectNode().put("name", name),
+                                        2))
                         .toList());
     }
 

@@ -26,10 +26,10 @@ final class NodeUsageTest {
     /** Times are in seconds from {@link #EPOCH}. */
     private static String container(String name, long start, long time, String cpuSeconds) {
         return """
-               container_cpu_usage_seconds_total{container="%1$s",namespace="shop",pod="web"} %4$s %3$d000
-               container_memory_working_set_bytes{container="%1$s",namespace="shop",pod="web"} 4096 %3$d000
-               container_start_time_seconds{container="%1$s",namespace="shop",pod="web"} %2$d
-               """
+        container_cpu_usage_seconds_total{container="%1$s",namespace="shop",pod="web"} %4$s %3$d000
+        container_memory_working_set_bytes{container="%1$s",namespace="shop",pod="web"} 4096 %3$d000
+        container_start_time_seconds{container="%1$s",namespace="shop",pod="web"} %2$d
+        """
                 .formatted(name, EPOCH + start, EPOCH + time, cpuSeconds);
     }
 

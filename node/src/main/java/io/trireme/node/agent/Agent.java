@@ -317,13 +317,12 @@ public final class Agent implements AutoCloseable {
                         settings.cloud());
         Machine.read(kubeletConfig.rootDirectory(), settings.maxPods())
                 .findExceeded(settings.policy().reserved())
-                .ifPresent(
-                        resource -> {
-                            throw new AgentConfigException(
-                                    "--kube-reserved and --system-reserved leave no "
-                                            + resource
-                                            + " for pods");
-                        });
+                .ifPresent(resource -> {
+                    throw new AgentConfigException(
+                            "--kube-reserved and --system-reserved leave no "
+                                    + resource
+                                    + " for pods");
+                });
         Optional<String> kernelProblem = PodCgroups.findKernelProblem(PodCgroups.MOUNT);
         if (kernelProblem.isPresent()) {
             throw new AgentConfigException(kernelProblem.get());

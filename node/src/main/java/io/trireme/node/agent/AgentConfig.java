@@ -99,11 +99,10 @@ public record AgentConfig(
         public KubeletSettings {
             nodeLabels = Collections.unmodifiableSortedMap(new TreeMap<>(nodeLabels));
             taints = List.copyOf(taints);
-            nodeLabels.forEach(
-                    (key, value) -> {
-                        require("node label key", key, Names::qualifiedName);
-                        require("node label value", value, Names::labelValue);
-                    });
+            nodeLabels.forEach((key, value) -> {
+                require("node label key", key, Names::qualifiedName);
+                require("node label value", value, Names::labelValue);
+            });
             for (Taint taint : taints) {
                 require("taint key", taint.getKey(), Names::qualifiedName);
                 require("taint value", Objects.toString(taint.getValue(), ""), Names::labelValue);

@@ -255,16 +255,15 @@ final class ApiBalancer implements ApiTransport {
         var attempts = new ArrayList<Callable<ServerConnection>>();
         for (URI server : candidates) {
             Duration delay = timing.stagger().multipliedBy(attempts.size());
-            attempts.add(
-                    () -> {
-                        Thread.sleep(delay);
-                        ServerConnection connection = connect(server);
-                        opened.add(connection);
-                        if (connection.check(timing.connectTimeout()) != Health.READY) {
-                            throw new IOException(server + " is not ready");
-                        }
-                        return connection;
-                    });
+            attempts.add(() -> {
+                Thread.sleep(delay);
+                ServerConnection connection = connect(server);
+                opened.add(connection);
+                if (connection.check(timing.connectTimeout()) != Health.READY) {
+                    throw new IOException(server + " is not ready");
+                }
+                return connection;
+            });
         }
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             ServerConnection winner = threads.invokeAny(attempts);

@@ -83,12 +83,11 @@ final class ApiServers {
     /** The configured servers, then the others. Each group is shuffled to spread the agents. */
     List<URI> candidates() {
         return Stream.of(configured, discovered)
-                .flatMap(
-                        group -> {
-                            var shuffled = new ArrayList<>(group);
-                            Collections.shuffle(shuffled, random);
-                            return shuffled.stream();
-                        })
+                .flatMap(group -> {
+                    var shuffled = new ArrayList<>(group);
+                    Collections.shuffle(shuffled, random);
+                    return shuffled.stream();
+                })
                 .distinct()
                 .toList();
     }

@@ -160,11 +160,9 @@ final class ClusterConnection implements AutoCloseable {
     private BootstrapToken requireToken(String why) throws IOException {
         return config.token()
                 .find()
-                .orElseThrow(
-                        () ->
-                                new AgentConfigException(
-                                        why
-                                                + "; pass a bootstrap token with --token or --token-file"));
+                .orElseThrow(() ->
+                        new AgentConfigException(
+                                why + "; pass a bootstrap token with --token or --token-file"));
     }
 
     private Credential join(BootstrapToken token, Optional<Credential> previous, Deadline deadline)
@@ -255,11 +253,9 @@ final class ClusterConnection implements AutoCloseable {
     private Function<URI, ApiTransport> connector(Credential credential) {
         return history.guard(
                         ApiBalancer.over(ApiTls.context(_ -> trust.cas(), Optional.of(credential))))
-                .andThen(
-                        transport ->
-                                new RevocationDetector(
-                                        transport,
-                                        revoked -> rotation.setRevoked(credential, revoked)));
+                .andThen(transport ->
+                        new RevocationDetector(
+                                transport, revoked -> rotation.setRevoked(credential, revoked)));
     }
 
     @Override

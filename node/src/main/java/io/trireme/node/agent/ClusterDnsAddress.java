@@ -80,11 +80,10 @@ final class ClusterDnsAddress {
         return IpRange.find(cidr)
                 .flatMap(NodeAgentNames::findClusterDns)
                 .map(address -> InetAddress.ofLiteral(address.canonical()))
-                .orElseThrow(
-                        () ->
-                                new AgentConfigException(
-                                        "the Service range "
-                                                + cidr
-                                                + " has no tenth address; set --cluster-dns"));
+                .orElseThrow(() ->
+                        new AgentConfigException(
+                                "the Service range "
+                                        + cidr
+                                        + " has no tenth address; set --cluster-dns"));
     }
 }

@@ -88,11 +88,8 @@ final class DiscardingWatch {
     private ApiCall nextCall() {
         String start =
                 lastEvent
-                        .map(
-                                line ->
-                                        WatchEventReader.read(line, watch.kind())
-                                                .object()
-                                                .getMetadata())
+                        .map(line ->
+                                WatchEventReader.read(line, watch.kind()).object().getMetadata())
                         .map(metadata -> metadata.getResourceVersion())
                         .or(() -> firstVersion)
                         .map(version -> "resourceVersion=" + version)

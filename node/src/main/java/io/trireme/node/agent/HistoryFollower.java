@@ -99,10 +99,9 @@ final class HistoryFollower implements AutoCloseable {
                 nextSurvey = Deadline.in(SURVEY_PERIOD);
                 lookForReplacement(
                         servers.recent().stream()
-                                .filter(
-                                        server ->
-                                                !servers.isEndpoint(server)
-                                                        && !readyServer.equals(Optional.of(server)))
+                                .filter(server ->
+                                        !servers.isEndpoint(server)
+                                                && !readyServer.equals(Optional.of(server)))
                                 .toList());
             } else if (nextPoll.passed() || (wrote && supported)) {
                 advance(balancer);
@@ -119,12 +118,11 @@ final class HistoryFollower implements AutoCloseable {
             supported = response.status() != 403 && response.status() != 404;
             nextPoll = Deadline.in(supported ? POLL : UNSUPPORTED_POLL);
             TimelineReport.parse(response.body())
-                    .ifPresent(
-                            report ->
-                                    followed =
-                                            Optional.of(
-                                                    followed.orElse(FollowedHistory.of(report))
-                                                            .moveTo(report)));
+                    .ifPresent(report ->
+                            followed =
+                                    Optional.of(
+                                            followed.orElse(FollowedHistory.of(report))
+                                                    .moveTo(report)));
         }
         if (followed.isPresent() && nextSave.passed()) {
             nextSave = Deadline.in(SAVE_PERIOD);
@@ -219,10 +217,8 @@ final class HistoryFollower implements AutoCloseable {
             if (moved) {
                 throw ApiUnreachableException.withoutEffect("the agent is restarting", null);
             }
-            return followed.map(
-                            own ->
-                                    call.withHeader(
-                                            NodeAgentNames.POSITION_HEADER, own.position().text()))
+            return followed.map(own ->
+                            call.withHeader(NodeAgentNames.POSITION_HEADER, own.position().text()))
                     .orElse(call);
         }
 

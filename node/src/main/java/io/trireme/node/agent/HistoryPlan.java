@@ -32,18 +32,13 @@ record HistoryPlan(FollowedHistory own, Duration silence) {
                 silence.compareTo(SILENCE_MIN) >= 0
                         && ready.stream().allMatch(offer -> findDifference(offer).isPresent());
         return ready.stream()
-                .filter(
-                        offer ->
-                                switch (relation(offer)) {
-                                    case REPLACED ->
-                                            lost
-                                                    || offer.report()
-                                                            .ancestors()
-                                                            .contains(own.clusterId());
-                                    case ROLLED_BACK, FORKED -> lost;
-                                    case CONTINUES, UNKNOWN, UNCONFIRMED, SUPERSEDED, UNRELATED ->
-                                            false;
-                                })
+                .filter(offer ->
+                        switch (relation(offer)) {
+                            case REPLACED ->
+                                    lost || offer.report().ancestors().contains(own.clusterId());
+                            case ROLLED_BACK, FORKED -> lost;
+                            case CONTINUES, UNKNOWN, UNCONFIRMED, SUPERSEDED, UNRELATED -> false;
+                        })
                 .max(Comparator.comparingInt(offer -> offer.report().ancestors().size()));
     }
 

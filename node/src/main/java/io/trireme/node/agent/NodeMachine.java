@@ -236,17 +236,13 @@ public final class NodeMachine {
     public static List<Path> mountsBelow(Path directory, List<String> mountinfo) {
         return mountinfo.stream()
                 .map(line -> line.split(" ", -1)[4])
-                .map(
-                        text ->
-                                MOUNTINFO_ESCAPE
-                                        .matcher(text)
-                                        .replaceAll(
-                                                code ->
-                                                        Matcher.quoteReplacement(
-                                                                Character.toString(
-                                                                        Integer.parseInt(
-                                                                                code.group(1),
-                                                                                8)))))
+                .map(text ->
+                        MOUNTINFO_ESCAPE
+                                .matcher(text)
+                                .replaceAll(code ->
+                                        Matcher.quoteReplacement(
+                                                Character.toString(
+                                                        Integer.parseInt(code.group(1), 8)))))
                 .map(Path::of)
                 .filter(mount -> mount.startsWith(directory) && !mount.equals(directory))
                 .toList();

@@ -34,15 +34,14 @@ final class PeerTls implements ImageFetcher.Tls {
                         .find(NodeCertificate.client(ownName).fileName(), Credential::parse)
                         .orElseThrow(() -> new IOException("this node has no client certificate"));
         return SslContexts.of(
-                SslContexts.checking(
-                        (chain, type) -> {
-                            SslContexts.trusting(cas.get()).checkServerTrusted(chain, type);
-                            // A client certificate's description is the node's subject alone.
-                            if (!NodeCertificate.client(node).matches(chain[0])) {
-                                throw new CertificateException(
-                                        "the certificate is not that of node " + node);
-                            }
-                        }),
+                SslContexts.checking((chain, type) -> {
+                    SslContexts.trusting(cas.get()).checkServerTrusted(chain, type);
+                    // A client certificate's description is the node's subject alone.
+                    if (!NodeCertificate.client(node).matches(chain[0])) {
+                        throw new CertificateException(
+                                "the certificate is not that of node " + node);
+                    }
+                }),
                 SslContexts.presenting(own.chain(), own.key()));
     }
 }

@@ -92,14 +92,12 @@ public final class RestartingAgent implements AutoCloseable {
             }
             return Optional.of(configuration.read().nodeAddress())
                     .filter(next -> !next.equals(old))
-                    .map(
-                            next ->
-                                    new Cause(
-                                            "AddressChanged",
-                                            "the machine's address has changed from %s to %s"
-                                                    .formatted(
-                                                            old.getHostAddress(),
-                                                            next.getHostAddress())));
+                    .map(next ->
+                            new Cause(
+                                    "AddressChanged",
+                                    "the machine's address has changed from %s to %s"
+                                            .formatted(
+                                                    old.getHostAddress(), next.getHostAddress())));
         } catch (IOException e) {
             log.atWarn().addKeyValue("reason", e.getMessage()).log("the node has lost its address");
             return Optional.empty();

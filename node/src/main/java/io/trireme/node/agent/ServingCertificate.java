@@ -36,10 +36,9 @@ final class ServingCertificate implements AutoCloseable {
         Optional<Credential> stored =
                 directory
                         .find(wanted.fileName(), Credential::parse)
-                        .filter(
-                                credential ->
-                                        wanted.matches(credential.certificate())
-                                                || onServer.matches(credential.certificate()));
+                        .filter(credential ->
+                                wanted.matches(credential.certificate())
+                                        || onServer.matches(credential.certificate()));
         var rotation =
                 new CertificateRotation(wanted, directory, trust, node.clock(), node.random());
         var certificate = new ServingCertificate(rotation);

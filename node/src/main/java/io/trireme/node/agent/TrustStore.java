@@ -50,10 +50,9 @@ final class TrustStore {
         }
         CaHash pin =
                 config.caHash()
-                        .orElseThrow(
-                                () ->
-                                        new AgentConfigException(
-                                                "--ca-hash is required to join a cluster"));
+                        .orElseThrow(() ->
+                                new AgentConfigException(
+                                        "--ca-hash is required to join a cluster"));
         var fetched =
                 List.of(
                         Retries.until(
@@ -71,11 +70,10 @@ final class TrustStore {
         }
         X509Certificate successor =
                 CaDiscovery.findSuccessor(servers, pin, cas)
-                        .orElseThrow(
-                                () ->
-                                        new AgentConfigException(
-                                                "the CA hash %s does not match %s; to join another cluster, use an empty --data-dir"
-                                                        .formatted(pin, directory.path(CA_FILE))));
+                        .orElseThrow(() ->
+                                new AgentConfigException(
+                                        "the CA hash %s does not match %s; to join another cluster, use an empty --data-dir"
+                                                .formatted(pin, directory.path(CA_FILE))));
         replace(Stream.concat(cas.stream(), Stream.of(successor)).toList());
     }
 
@@ -133,10 +131,9 @@ final class TrustStore {
      */
     private boolean isFrom(Credential credential, List<X509Certificate> issuers) {
         return credential.chain().stream()
-                .filter(
-                        link ->
-                                ClusterTrust.isSignedBy(link, cas)
-                                        || ClusterTrust.isSignedBy(link, retired))
+                .filter(link ->
+                        ClusterTrust.isSignedBy(link, cas)
+                                || ClusterTrust.isSignedBy(link, retired))
                 .limit(1)
                 .anyMatch(link -> ClusterTrust.isSignedBy(link, issuers));
     }

@@ -96,16 +96,15 @@ final class Election {
     /** Sets the addresses of the election, and this machine's candidacy for each. */
     void update(Map<InetAddress, Candidacy> candidacies, long now) {
         seats.keySet().retainAll(candidacies.keySet());
-        candidacies.forEach(
-                (address, candidacy) -> {
-                    Seat seat = seats.computeIfAbsent(address, _ -> newSeat(now));
-                    seat.candidacy = candidacy;
-                    if (seat.state == State.HOLDING
-                            ? candidacy == Candidacy.NONE
-                            : seat.state == State.CLAIMING && candidacy != Candidacy.FULL) {
-                        seat.waitUntil(now + TIMEOUT_MILLIS);
-                    }
-                });
+        candidacies.forEach((address, candidacy) -> {
+            Seat seat = seats.computeIfAbsent(address, _ -> newSeat(now));
+            seat.candidacy = candidacy;
+            if (seat.state == State.HOLDING
+                    ? candidacy == Candidacy.NONE
+                    : seat.state == State.CLAIMING && candidacy != Candidacy.FULL) {
+                seat.waitUntil(now + TIMEOUT_MILLIS);
+            }
+        });
     }
 
     private static Seat newSeat(long now) {
@@ -171,11 +170,10 @@ final class Election {
                         new Advertisement(id, new ArrayList<>()),
                         new ArrayList<>(),
                         new ArrayList<>());
-        seats.forEach(
-                (address, seat) -> {
-                    advance(seat, now);
-                    send(address, seat, round);
-                });
+        seats.forEach((address, seat) -> {
+            advance(seat, now);
+            send(address, seat, round);
+        });
         return round;
     }
 

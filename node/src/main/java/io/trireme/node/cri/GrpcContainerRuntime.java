@@ -248,13 +248,12 @@ public final class GrpcContainerRuntime implements ContainerRuntime, AutoCloseab
     public void followEvents(Consumer<Cri.ContainerEventResponse> listener)
             throws InterruptedException {
         var _ =
-                call(
-                        () -> {
-                            RuntimeServiceGrpc.newBlockingStub(channel)
-                                    .getContainerEvents(EMPTY)
-                                    .forEachRemaining(listener);
-                            return EMPTY;
-                        });
+                call(() -> {
+                    RuntimeServiceGrpc.newBlockingStub(channel)
+                            .getContainerEvents(EMPTY)
+                            .forEachRemaining(listener);
+                    return EMPTY;
+                });
     }
 
     @Override

@@ -215,12 +215,11 @@ final class ClusterZone {
                                         || labels.getLast().equals("_" + port.name()));
         List<Host> hosts =
                 directory.hosts(service).stream()
-                        .map(
-                                host ->
-                                        new Host(
-                                                host.hostname(),
-                                                host.address(),
-                                                host.ports().stream().filter(matches).toList()))
+                        .map(host ->
+                                new Host(
+                                        host.hostname(),
+                                        host.address(),
+                                        host.ports().stream().filter(matches).toList()))
                         .filter(host -> !host.ports().isEmpty())
                         .toList();
         if (hosts.isEmpty()) {

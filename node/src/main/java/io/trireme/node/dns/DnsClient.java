@@ -83,17 +83,15 @@ final class DnsClient {
                                 new FixedRecvByteBufAllocator(DATAGRAM_BYTES_MAX));
             }
             ChannelFuture connected = bootstrap.connect(server);
-            connected.addListener(
-                    _ -> {
-                        if (!connected.isSuccess()) {
-                            result.tryFailure(connected.cause());
-                        }
-                    });
+            connected.addListener(_ -> {
+                if (!connected.isSuccess()) {
+                    result.tryFailure(connected.cause());
+                }
+            });
             if (connected.cause() == null) {
-                result.addListener(
-                        _ -> {
-                            var _ = connected.channel().close();
-                        });
+                result.addListener(_ -> {
+                    var _ = connected.channel().close();
+                });
             }
         }
 

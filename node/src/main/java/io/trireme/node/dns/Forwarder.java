@@ -79,11 +79,10 @@ final class Forwarder {
             return;
         }
         pending.computeIfAbsent(query, _ -> new ArrayList<>())
-                .add(
-                        answer -> {
-                            quota.release(sender, 1);
-                            done.accept(answer);
-                        });
+                .add(answer -> {
+                    quota.release(sender, 1);
+                    done.accept(answer);
+                });
         if (first) {
             attempt(query, servers, preferred, 1);
         }
@@ -94,32 +93,28 @@ final class Forwarder {
         InetSocketAddress server = servers.get(index % servers.size());
         metrics.forwarded(server);
         var response = client.ask(server, query);
-        response.addListener(
-                _ -> {
-                    Answer answer =
-                            response.isSuccess() ? response.getNow() : Answer.SERVER_FAILURE;
-                    if (response.isSuccess()) {
-                        metrics.forwardAnswered(server, answer);
-                    } else {
-                        log.atDebug()
-                                .addKeyValue("server", server)
-                                .addKeyValue("error", response.cause())
-                                .log("upstream query failed");
-                    }
-                    // A lost packet is worth a second attempt even with one server.
-                    int attemptsMax =
-                            response.isSuccess()
-                                    ? servers.size()
-                                    : Math.max(servers.size(), ATTEMPTS_MIN);
-                    if (!isFailure(answer)) {
-                        preferred = index % servers.size();
-                        finish(query, answer);
-                    } else if (attempt < attemptsMax) {
-                        attempt(query, servers, index + 1, attempt + 1);
-                    } else {
-                        finish(query, answer);
-                    }
-                });
+        response.addListener(_ -> {
+            Answer answer = response.isSuccess() ? response.getNow() : Answer.SERVER_FAILURE;
+            if (response.isSuccess()) {
+                metrics.forwardAnswered(server, answer);
+            } else {
+                log.atDebug()
+                        .addKeyValue("server", server)
+                        .addKeyValue("error", response.cause())
+                        .log("upstream query failed");
+            }
+            // A lost packet is worth a second attempt even with one server.
+            int attemptsMax =
+                    response.isSuccess() ? servers.size() : Math.max(servers.size(), ATTEMPTS_MIN);
+            if (!isFailure(answer)) {
+                preferred = index % servers.size();
+                finish(query, answer);
+            } else if (attempt < attemptsMax) {
+                attempt(query, servers, index + 1, attempt + 1);
+            } else {
+                finish(query, answer);
+            }
+        });
     }
 
     private static boolean isFailure(Answer answer) {

@@ -86,19 +86,13 @@ final class Peers {
         var candidates =
                 Stream.concat(
                                 all.stream()
-                                        .filter(
-                                                node ->
-                                                        node.getMetadata()
-                                                                        .getName()
-                                                                        .compareTo(nodeName)
-                                                                > 0),
+                                        .filter(node ->
+                                                node.getMetadata().getName().compareTo(nodeName)
+                                                        > 0),
                                 all.stream()
-                                        .filter(
-                                                node ->
-                                                        node.getMetadata()
-                                                                        .getName()
-                                                                        .compareTo(nodeName)
-                                                                < 0))
+                                        .filter(node ->
+                                                node.getMetadata().getName().compareTo(nodeName)
+                                                        < 0))
                         .flatMap(node -> candidate(node).stream())
                         .limit(PROBED_MAX)
                         .iterator();
@@ -121,10 +115,9 @@ final class Peers {
         boolean ready =
                 node.getStatus() != null
                         && node.getStatus().getConditions().stream()
-                                .anyMatch(
-                                        one ->
-                                                "Ready".equals(one.getType())
-                                                        && "True".equals(one.getStatus()));
+                                .anyMatch(one ->
+                                        "Ready".equals(one.getType())
+                                                && "True".equals(one.getStatus()));
         // The address of a hollow node is made up.
         boolean real = !"true".equals(node.getMetadata().getLabels().get("trireme.io/hollow"));
         return addresses(node)

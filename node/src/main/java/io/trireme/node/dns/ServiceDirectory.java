@@ -139,12 +139,8 @@ final class ServiceDirectory {
             List<Port> ports =
                     orEmpty(slice.getPorts()).stream()
                             .filter(port -> port.getPort() != null)
-                            .map(
-                                    port ->
-                                            Port.of(
-                                                    port.getName(),
-                                                    port.getProtocol(),
-                                                    port.getPort()))
+                            .map(port ->
+                                    Port.of(port.getName(), port.getProtocol(), port.getPort()))
                             .toList();
             for (Endpoint endpoint : orEmpty(slice.getEndpoints())) {
                 if ((all || isReady(endpoint)) && filter.test(endpoint)) {

@@ -183,13 +183,12 @@ public final class HollowNode implements AutoCloseable {
         String address =
                 addresses
                         .addressOf(key, reportedAddress(pod))
-                        .orElseThrow(
-                                () ->
-                                        new IllegalStateException(
-                                                "node "
-                                                        + config.name()
-                                                        + " has no free pod address for "
-                                                        + key));
+                        .orElseThrow(() ->
+                                new IllegalStateException(
+                                        "node "
+                                                + config.name()
+                                                + " has no free pod address for "
+                                                + key));
         return new PodLifecycle.Situation(
                 pod,
                 HollowBehaviour.of(pod),

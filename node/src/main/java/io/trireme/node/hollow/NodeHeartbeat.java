@@ -136,10 +136,8 @@ final class NodeHeartbeat implements AutoCloseable {
                 || statusWrittenAt.isEmpty()
                 || statusWrittenAt.get().plus(STATUS_PERIOD).isBefore(clock.instant())
                 || conditions(node).stream()
-                        .noneMatch(
-                                one ->
-                                        "Ready".equals(one.getType())
-                                                && "True".equals(one.getStatus()));
+                        .noneMatch(one ->
+                                "Ready".equals(one.getType()) && "True".equals(one.getStatus()));
     }
 
     private static List<NodeCondition> conditions(Node node) {

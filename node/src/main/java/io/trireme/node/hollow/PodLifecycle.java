@@ -68,10 +68,9 @@ final class PodLifecycle {
             return Boolean.TRUE.equals(containers().getFirst().getReady())
                     && conditions != null
                     && conditions.stream()
-                            .anyMatch(
-                                    one ->
-                                            "Ready".equals(one.getType())
-                                                    && "True".equals(one.getStatus()));
+                            .anyMatch(one ->
+                                    "Ready".equals(one.getType())
+                                            && "True".equals(one.getStatus()));
         }
 
         Instant startedAt() {

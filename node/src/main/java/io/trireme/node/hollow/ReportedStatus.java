@@ -160,12 +160,10 @@ final class ReportedStatus {
         if (restarts > 0 && state.getRunning() != null) {
             situation.containers().stream()
                     .filter(before -> container.getName().equals(before.getName()))
-                    .map(
-                            before ->
-                                    before.getState() != null
-                                                    && before.getState().getTerminated() != null
-                                            ? before.getState()
-                                            : before.getLastState())
+                    .map(before ->
+                            before.getState() != null && before.getState().getTerminated() != null
+                                    ? before.getState()
+                                    : before.getLastState())
                     .filter(Objects::nonNull)
                     .findFirst()
                     .ifPresent(status::withLastState);

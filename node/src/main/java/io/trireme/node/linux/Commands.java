@@ -118,22 +118,18 @@ public final class Commands {
         boolean started = false;
         try {
             var _ =
-                    inBackground(
-                            () -> {
-                                process.outputWriter(UTF_8).append(input).flush();
-                                return null;
-                            });
+                    inBackground(() -> {
+                        process.outputWriter(UTF_8).append(input).flush();
+                        return null;
+                    });
             Future<String> response =
-                    inBackground(
-                            () ->
-                                    process.inputReader(UTF_8)
-                                            .lines()
-                                            .filter(
-                                                    line ->
-                                                            line.startsWith(reply)
-                                                                    || line.contains("Error"))
-                                            .findFirst()
-                                            .orElse("it has exited"));
+                    inBackground(() ->
+                            process.inputReader(UTF_8)
+                                    .lines()
+                                    .filter(line ->
+                                            line.startsWith(reply) || line.contains("Error"))
+                                    .findFirst()
+                                    .orElse("it has exited"));
             String line = await(response, System.nanoTime() + DEFAULT_TIMEOUT.toNanos());
             started = line.startsWith(reply);
             if (!started) {

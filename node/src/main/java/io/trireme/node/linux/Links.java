@@ -73,9 +73,8 @@ public record Links(List<Link> all) {
         for (JsonNode entry : json.path("addr_info")) {
             int length = entry.path("prefixlen").asInt(0);
             IpPrefix.parseAddress(entry.path("local").asString(""))
-                    .ifPresent(
-                            local ->
-                                    addresses.add(new Address(local, new IpPrefix(local, length))));
+                    .ifPresent(local ->
+                            addresses.add(new Address(local, new IpPrefix(local, length))));
         }
         boolean up = false;
         for (JsonNode flag : json.path("flags")) {

@@ -66,15 +66,10 @@ public final class NativeSocket implements AutoCloseable {
     private static NativeSocket open(SocketNamespace namespace, int family, int type, int protocol)
             throws IOException {
         return new NativeSocket(
-                namespace.create(
-                        () ->
-                                check(
-                                        "socket",
-                                        call(
-                                                "socket",
-                                                family,
-                                                type | NONBLOCK_AND_CLOEXEC,
-                                                protocol))));
+                namespace.create(() ->
+                        check(
+                                "socket",
+                                call("socket", family, type | NONBLOCK_AND_CLOEXEC, protocol))));
     }
 
     static NativeSocket openNetlink(SocketNamespace namespace, int protocol) throws IOException {

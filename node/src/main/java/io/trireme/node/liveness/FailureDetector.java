@@ -117,11 +117,9 @@ final class FailureDetector {
         responded.forEach(this::markKnown);
         nextUnknown = 1;
         watches.values()
-                .removeIf(
-                        watch ->
-                                ring.position(watch.peer) < 0
-                                        && (!watch.suspected
-                                                || ring.position(watch.peer.name()) >= 0));
+                .removeIf(watch ->
+                        ring.position(watch.peer) < 0
+                                && (!watch.suspected || ring.position(watch.peer.name()) >= 0));
     }
 
     void responded(Peer peer, long roundTripMillis) {

@@ -26,9 +26,8 @@ record Peer(String name, InetAddress address) {
     static boolean isReporting(Node node) {
         return node.getStatus() != null
                 && node.getStatus().getConditions().stream()
-                        .anyMatch(
-                                condition ->
-                                        "Ready".equals(condition.getType())
-                                                && !"Unknown".equals(condition.getStatus()));
+                        .anyMatch(condition ->
+                                "Ready".equals(condition.getType())
+                                        && !"Unknown".equals(condition.getStatus()));
     }
 }

@@ -109,9 +109,8 @@ record AnnouncementPlan(Map<InetAddress, Entry> addresses) {
             List<EndpointSlice> slices, String node, InetAddress address) {
         String type = "IPv" + IpFamily.of(address).version();
         return slices.stream()
-                .filter(
-                        slice ->
-                                type.equals(slice.getAddressType()) && slice.getEndpoints() != null)
+                .filter(slice ->
+                        type.equals(slice.getAddressType()) && slice.getEndpoints() != null)
                 .flatMap(slice -> slice.getEndpoints().stream())
                 .anyMatch(endpoint -> node.equals(endpoint.getNodeName()) && isReady(endpoint));
     }

@@ -37,13 +37,12 @@ final class ClosedPorts {
         for (IpFamily family : IpFamily.values()) {
             var addresses = new TreeSet<String>();
             var frontends = new TreeSet<String>();
-            held.forEach(
-                    (address, service) -> {
-                        if (IpFamily.of(address) == family) {
-                            addresses.add(address.getHostAddress());
-                            frontends.addAll(frontends(address, service));
-                        }
-                    });
+            held.forEach((address, service) -> {
+                if (IpFamily.of(address) == family) {
+                    addresses.add(address.getHostAddress());
+                    frontends.addAll(frontends(address, service));
+                }
+            });
             String destination = family.nftHeader() + " daddr";
             announced.append(rule(destination, addresses, "goto announced"));
             open.append(
@@ -74,13 +73,12 @@ final class ClosedPorts {
         List<ServicePort> ports = requireNonNullElse(service.getSpec().getPorts(), List.of());
         return ports.stream()
                 .filter(port -> PROTOCOLS.contains(protocol(port)) && port.getPort() != null)
-                .map(
-                        port ->
-                                "%s . %s . %s"
-                                        .formatted(
-                                                address.getHostAddress(),
-                                                protocol(port).toLowerCase(Locale.ROOT),
-                                                port.getPort()))
+                .map(port ->
+                        "%s . %s . %s"
+                                .formatted(
+                                        address.getHostAddress(),
+                                        protocol(port).toLowerCase(Locale.ROOT),
+                                        port.getPort()))
                 .toList();
     }
 

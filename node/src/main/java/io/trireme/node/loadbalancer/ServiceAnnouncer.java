@@ -221,11 +221,10 @@ public final class ServiceAnnouncer implements AutoCloseable {
                 elections.remove(device).release();
             }
         }
-        wanted.forEach(
-                (device, candidacies) ->
-                        elections
-                                .computeIfAbsent(device, _ -> open(device, candidacies, known))
-                                .update(candidacies));
+        wanted.forEach((device, candidacies) ->
+                elections
+                        .computeIfAbsent(device, _ -> open(device, candidacies, known))
+                        .update(candidacies));
     }
 
     private DeviceElection open(

@@ -77,11 +77,10 @@ final class ServiceView {
 
     private static <T extends HasMetadata> EventHandler<T> signalIf(
             Predicate<T> matters, Wakeup changed) {
-        return EventHandler.onChange(
-                object -> {
-                    if (matters.test(object)) {
-                        changed.signal();
-                    }
-                });
+        return EventHandler.onChange(object -> {
+            if (matters.test(object)) {
+                changed.signal();
+            }
+        });
     }
 }

@@ -186,25 +186,21 @@ final class ClearTextGuard {
         boolean needsMember = line.contains("addr @");
         return Stream.of(IpFamily.values())
                 .filter(family -> !needsMember || used.contains(family))
-                .map(
-                        family ->
-                                line.replace("$ip", family.nftHeader())
-                                        .replace("$type", family.nftAddressType())
-                                        .replace(
-                                                "$pods",
-                                                elements(
-                                                        plan.podRanges().stream()
-                                                                .filter(
-                                                                        range ->
-                                                                                range.family()
-                                                                                        == family)
-                                                                .map(IpPrefix::toString)))
-                                        .replace(
-                                                "$peers",
-                                                used.contains(family)
-                                                        ? elements(plan.peerAddresses(), family)
-                                                        : "")
-                                        .replace("$own", elements(self.addresses(), family)));
+                .map(family ->
+                        line.replace("$ip", family.nftHeader())
+                                .replace("$type", family.nftAddressType())
+                                .replace(
+                                        "$pods",
+                                        elements(
+                                                plan.podRanges().stream()
+                                                        .filter(range -> range.family() == family)
+                                                        .map(IpPrefix::toString)))
+                                .replace(
+                                        "$peers",
+                                        used.contains(family)
+                                                ? elements(plan.peerAddresses(), family)
+                                                : "")
+                                .replace("$own", elements(self.addresses(), family)));
     }
 
     private static String elements(List<InetAddress> addresses, IpFamily family) {

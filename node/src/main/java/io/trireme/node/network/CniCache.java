@@ -84,15 +84,14 @@ final class CniCache {
         return result.path("interfaces").findValuesAsString("name").stream()
                 .filter(name -> name.matches("veth\\p{XDigit}+"))
                 .findFirst()
-                .map(
-                        device ->
-                                new Attachment(
-                                        record.path("containerId").asString(""),
-                                        result.path("interfaces").findPath("sandbox").asString(""),
-                                        device,
-                                        mac,
-                                        addresses,
-                                        portmapInput(record)));
+                .map(device ->
+                        new Attachment(
+                                record.path("containerId").asString(""),
+                                result.path("interfaces").findPath("sandbox").asString(""),
+                                device,
+                                mac,
+                                addresses,
+                                portmapInput(record)));
     }
 
     private static Optional<String> portmapInput(JsonNode record) {

@@ -84,11 +84,10 @@ final class Devices {
         InetAddress local = plan.self().addresses().getFirst();
         Optional<Link> usable =
                 links.find(VXLAN)
-                        .filter(
-                                link ->
-                                        needed
-                                                && link.mac().equals(mac)
-                                                && link.vxlanLocal().equals(Optional.of(local)));
+                        .filter(link ->
+                                needed
+                                        && link.mac().equals(mac)
+                                        && link.vxlanLocal().equals(Optional.of(local)));
         var batch = new Batch("ip");
         if (usable.isEmpty() && links.find(VXLAN).isPresent()) {
             batch.add("link delete " + VXLAN);
@@ -196,10 +195,8 @@ final class Devices {
         var entries = new ArrayList<Entry>();
         for (JsonNode json : listed) {
             IpPrefix.parseAddress(json.path("dst").asString(""))
-                    .ifPresent(
-                            address ->
-                                    entries.add(
-                                            new Entry(address, json.path(macField).asString(""))));
+                    .ifPresent(address ->
+                            entries.add(new Entry(address, json.path(macField).asString(""))));
         }
         return entries;
     }

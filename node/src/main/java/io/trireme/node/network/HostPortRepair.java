@@ -138,10 +138,8 @@ final class HostPortRepair {
                         .map(directory -> Path.of(directory, "portmap"))
                         .filter(Files::isExecutable)
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new IOException(
-                                                "portmap is in none of " + PLUGIN_DIRECTORIES));
+                        .orElseThrow(() ->
+                                new IOException("portmap is in none of " + PLUGIN_DIRECTORIES));
         var argv =
                 List.of(
                         "env",

@@ -45,10 +45,10 @@ final class Masquerading {
         var script =
                 new StringBuilder(
                         """
-                add table %1$s
-                flush table %1$s
-                add chain %1$s postrouting { type nat hook postrouting priority 110; }
-                """
+                        add table %1$s
+                        flush table %1$s
+                        add chain %1$s postrouting { type nat hook postrouting priority 110; }
+                        """
                                 .formatted(TABLE));
         for (IpPrefix local : plan.self().podRanges()) {
             IpFamily family = local.family();

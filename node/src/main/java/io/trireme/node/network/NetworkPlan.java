@@ -149,11 +149,10 @@ record NetworkPlan(
             var valid = new ArrayList<IpPrefix>();
             for (IpPrefix range : peer.podRanges()) {
                 findProblem(peer, range)
-                        .or(
-                                () ->
-                                        self.encryption().required()
-                                                ? Optional.empty()
-                                                : addRoutes(peer, range))
+                        .or(() ->
+                                self.encryption().required()
+                                        ? Optional.empty()
+                                        : addRoutes(peer, range))
                         .ifPresentOrElse(
                                 problem ->
                                         problems.add(
@@ -216,15 +215,14 @@ record NetworkPlan(
             add(new Route(Route.MAIN_TABLE, range, gateway, VXLAN, source(range)));
             // Packets from pods to the peer itself take the tunnel too, because routers in between
             // do not know pod addresses. The VXLAN packets must not, so this is a table of its own.
-            address.ifPresent(
-                    node ->
-                            add(
-                                    new Route(
-                                            Route.POD_TABLE,
-                                            IpPrefix.of(node),
-                                            gateway,
-                                            VXLAN,
-                                            Optional.empty())));
+            address.ifPresent(node ->
+                    add(
+                            new Route(
+                                    Route.POD_TABLE,
+                                    IpPrefix.of(node),
+                                    gateway,
+                                    VXLAN,
+                                    Optional.empty())));
             return Optional.empty();
         }
 
@@ -241,14 +239,10 @@ record NetworkPlan(
 
         private static Stream<Attachment> attachments(InetAddress address, Links links) {
             return links.all().stream()
-                    .flatMap(
-                            link ->
-                                    link.addresses().stream()
-                                            .filter(own -> own.address().equals(address))
-                                            .map(
-                                                    own ->
-                                                            new Attachment(
-                                                                    address, own.subnet(), link)));
+                    .flatMap(link ->
+                            link.addresses().stream()
+                                    .filter(own -> own.address().equals(address))
+                                    .map(own -> new Attachment(address, own.subnet(), link)));
         }
     }
 }

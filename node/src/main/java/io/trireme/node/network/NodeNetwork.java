@@ -64,12 +64,11 @@ public record NodeNetwork(
     private static List<InetAddress> addresses(Node node) {
         return NodeAddresses.of(node).preferred().stream()
                 .map(IpLiteral::toInet)
-                .filter(
-                        ip ->
-                                !ip.isLoopbackAddress()
-                                        && !ip.isAnyLocalAddress()
-                                        && !ip.isLinkLocalAddress()
-                                        && !ip.isMulticastAddress())
+                .filter(ip ->
+                        !ip.isLoopbackAddress()
+                                && !ip.isAnyLocalAddress()
+                                && !ip.isLinkLocalAddress()
+                                && !ip.isMulticastAddress())
                 .toList();
     }
 }

@@ -311,21 +311,20 @@ public final class PodNetwork implements AutoCloseable {
     private Optional<NodeNetwork> findSelf() {
         return nodes.find(ObjectKey.clusterScoped(context.nodeName()))
                 .map(NodeNetwork::of)
-                .map(
-                        node ->
-                                new NodeNetwork(
-                                        node.name(),
-                                        node.created(),
-                                        node.podRanges(),
-                                        Stream.concat(
-                                                        context.nodeAddresses().stream(),
-                                                        node.addresses().stream())
-                                                .distinct()
-                                                .toList(),
-                                        node.alwaysTunnel(),
-                                        guard.isSaved()
-                                                ? node.encryption().asRequired()
-                                                : node.encryption()));
+                .map(node ->
+                        new NodeNetwork(
+                                node.name(),
+                                node.created(),
+                                node.podRanges(),
+                                Stream.concat(
+                                                context.nodeAddresses().stream(),
+                                                node.addresses().stream())
+                                        .distinct()
+                                        .toList(),
+                                node.alwaysTunnel(),
+                                guard.isSaved()
+                                        ? node.encryption().asRequired()
+                                        : node.encryption()));
     }
 
     private List<IpPrefix> serviceRanges() {

@@ -48,10 +48,8 @@ final class Routes {
                         .toList();
         List<Route> actual =
                 readRoutes(family).stream()
-                        .filter(
-                                route ->
-                                        serviceRangesKnown
-                                                || !route.device().equals(NetworkPlan.BRIDGE))
+                        .filter(route ->
+                                serviceRangesKnown || !route.device().equals(NetworkPlan.BRIDGE))
                         .toList();
         batch.addEach(desired, actual, Routes::replacement);
         // A route that changes is replaced in one step, and must not be deleted afterwards.
@@ -111,14 +109,13 @@ final class Routes {
             String destination = json.path("dst").asString("");
             IpPrefix.parse(destination)
                     .or(() -> IpPrefix.parseAddress(destination).map(IpPrefix::of))
-                    .map(
-                            prefix ->
-                                    new Route(
-                                            json.path("table").asInt(Route.MAIN_TABLE),
-                                            prefix,
-                                            address(json, "gateway"),
-                                            json.path("dev").asString(""),
-                                            address(json, "prefsrc")))
+                    .map(prefix ->
+                            new Route(
+                                    json.path("table").asInt(Route.MAIN_TABLE),
+                                    prefix,
+                                    address(json, "gateway"),
+                                    json.path("dev").asString(""),
+                                    address(json, "prefsrc")))
                     .ifPresent(routes::add);
         }
         return routes;
@@ -128,15 +125,14 @@ final class Routes {
         return Links.queryIp(commands, "-%d -details rule show".formatted(family.version()))
                 .stream()
                 .filter(json -> json.path("protocol").asInt(0) == PROTOCOL)
-                .map(
-                        json ->
-                                json.has("fwmark")
-                                        ? Optional.of(MARKED)
-                                        : IpPrefix.parse(
-                                                        json.path("src").asString("")
-                                                                + "/"
-                                                                + json.path("srclen").asString(""))
-                                                .map(source -> "from " + source))
+                .map(json ->
+                        json.has("fwmark")
+                                ? Optional.of(MARKED)
+                                : IpPrefix.parse(
+                                                json.path("src").asString("")
+                                                        + "/"
+                                                        + json.path("srclen").asString(""))
+                                        .map(source -> "from " + source))
                 .flatMap(Optional::stream)
                 .toList();
     }

@@ -39,11 +39,10 @@ public final class SourceGuard implements NetworkGate, AutoCloseable {
             throws InterruptedException {
         return new Nftables(commands)
                 .findError(Transaction.replace(TABLE, SourceRules.sample()))
-                .map(
-                        error ->
-                                "NetworkPolicies need nftables' bridge family, but "
-                                        + error.lines().findFirst().orElseThrow()
-                                        + "; boot a kernel with CONFIG_NF_TABLES_BRIDGE, or give the agent --disable=network-policy");
+                .map(error ->
+                        "NetworkPolicies need nftables' bridge family, but "
+                                + error.lines().findFirst().orElseThrow()
+                                + "; boot a kernel with CONFIG_NF_TABLES_BRIDGE, or give the agent --disable=network-policy");
     }
 
     /**

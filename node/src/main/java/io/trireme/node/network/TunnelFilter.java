@@ -19,12 +19,12 @@ final class TunnelFilter {
         var script =
                 new StringBuilder(
                         """
-                add chain $table tunnel-input { type filter hook input priority -10; }
-                add chain $table tunnel-forward { type filter hook forward priority -10; }
-                add chain $table tunnel
-                add rule $table tunnel iifname "%s" drop
-                add rule $table tunnel ct status dnat drop
-                """
+                        add chain $table tunnel-input { type filter hook input priority -10; }
+                        add chain $table tunnel-forward { type filter hook forward priority -10; }
+                        add chain $table tunnel
+                        add rule $table tunnel iifname "%s" drop
+                        add rule $table tunnel ct status dnat drop
+                        """
                                 .formatted(NetworkPlan.BRIDGE));
         for (IpFamily family : families) {
             // Pods may have a tunnel of their own between them, as in a nested cluster.

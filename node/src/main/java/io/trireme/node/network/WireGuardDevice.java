@@ -100,39 +100,37 @@ final class WireGuardDevice {
         var actual = new TreeMap<String, Set<IpPrefix>>();
         dump().stream()
                 .skip(1)
-                .forEach(
-                        fields ->
-                                actual.put(
-                                        fields[0],
-                                        Stream.of(fields[3].split(","))
-                                                .flatMap(text -> IpPrefix.parse(text).stream())
-                                                .collect(toSet())));
+                .forEach(fields ->
+                        actual.put(
+                                fields[0],
+                                Stream.of(fields[3].split(","))
+                                        .flatMap(text -> IpPrefix.parse(text).stream())
+                                        .collect(toSet())));
         var clauses = new ArrayList<List<String>>();
         actual.keySet().stream()
                 .filter(key -> !plan.peers().containsKey(key))
                 .forEach(key -> clauses.add(List.of("peer", key, "remove")));
         plan.peers()
-                .forEach(
-                        (key, peer) -> {
-                            if (!peer.allowed().equals(actual.get(key))) {
-                                String allowed =
-                                        peer.allowed().stream()
-                                                .map(IpPrefix::toString)
-                                                .collect(joining(","));
-                                // Afterwards WireGuard follows the address that the peer sends
-                                // from.
-                                clauses.add(
-                                        List.of(
-                                                "peer",
-                                                key,
-                                                "endpoint",
-                                                peer.endpoint(),
-                                                "persistent-keepalive",
-                                                KEEPALIVE_SECONDS,
-                                                "allowed-ips",
-                                                allowed));
-                            }
-                        });
+                .forEach((key, peer) -> {
+                    if (!peer.allowed().equals(actual.get(key))) {
+                        String allowed =
+                                peer.allowed().stream()
+                                        .map(IpPrefix::toString)
+                                        .collect(joining(","));
+                        // Afterwards WireGuard follows the address that the peer sends
+                        // from.
+                        clauses.add(
+                                List.of(
+                                        "peer",
+                                        key,
+                                        "endpoint",
+                                        peer.endpoint(),
+                                        "persistent-keepalive",
+                                        KEEPALIVE_SECONDS,
+                                        "allowed-ips",
+                                        allowed));
+                    }
+                });
         for (var some :
                 clauses.stream().gather(Gatherers.windowFixed(PEERS_PER_COMMAND)).toList()) {
             var argv = new ArrayList<>(List.of("wg", "set", WIREGUARD));

@@ -45,42 +45,36 @@ record WireGuardPlan(
                 .forEach(address -> claims.merge(address, 1, Integer::sum));
         IpFamily underlay = IpFamily.of(self.addresses().getFirst());
         var peers = new TreeMap<String, Peer>();
-        others.forEach(
-                (node, ranges) -> {
-                    Consumer<String> report =
-                            problem -> problems.accept("node " + node.name() + ": " + problem);
-                    var allowed = new HashSet<>(ranges);
-                    for (InetAddress address : addresses(node, self, pods).toList()) {
-                        // Nodes report their own addresses, so neither claim can be trusted.
-                        if (claims.get(address) > 1) {
-                            report.accept(
-                                    "another Node also has the address "
-                                            + address.getHostAddress());
-                        } else {
-                            allowed.add(IpPrefix.of(address));
-                        }
-                    }
-                    Optional<String> key = node.encryption().publicKey();
-                    Optional<String> endpoint =
-                            addresses(node, self, pods)
-                                    .filter(address -> IpFamily.of(address) == underlay)
-                                    .findFirst()
-                                    .map(
-                                            address ->
-                                                    NetUtil.toSocketAddressString(
-                                                            NetUtil.toAddressString(address),
-                                                            PORT));
-                    if (key.isEmpty()) {
-                        report.accept("it has published no WireGuard key");
-                    } else if (peers.containsKey(key.get())
-                            || key.equals(self.encryption().publicKey())) {
-                        report.accept("it has the WireGuard key of another node");
-                    } else if (endpoint.isEmpty()) {
-                        report.accept("it has no usable address in the family of this node's");
-                    } else {
-                        peers.put(key.get(), new Peer(endpoint.get(), allowed));
-                    }
-                });
+        others.forEach((node, ranges) -> {
+            Consumer<String> report =
+                    problem -> problems.accept("node " + node.name() + ": " + problem);
+            var allowed = new HashSet<>(ranges);
+            for (InetAddress address : addresses(node, self, pods).toList()) {
+                // Nodes report their own addresses, so neither claim can be trusted.
+                if (claims.get(address) > 1) {
+                    report.accept("another Node also has the address " + address.getHostAddress());
+                } else {
+                    allowed.add(IpPrefix.of(address));
+                }
+            }
+            Optional<String> key = node.encryption().publicKey();
+            Optional<String> endpoint =
+                    addresses(node, self, pods)
+                            .filter(address -> IpFamily.of(address) == underlay)
+                            .findFirst()
+                            .map(address ->
+                                    NetUtil.toSocketAddressString(
+                                            NetUtil.toAddressString(address), PORT));
+            if (key.isEmpty()) {
+                report.accept("it has published no WireGuard key");
+            } else if (peers.containsKey(key.get()) || key.equals(self.encryption().publicKey())) {
+                report.accept("it has the WireGuard key of another node");
+            } else if (endpoint.isEmpty()) {
+                report.accept("it has no usable address in the family of this node's");
+            } else {
+                peers.put(key.get(), new Peer(endpoint.get(), allowed));
+            }
+        });
         return new WireGuardPlan(
                 peers,
                 pods,

@@ -203,14 +203,13 @@ public final class OfflineStart implements AutoCloseable {
     public ApiClient client() {
         var restored =
                 new RestoredState(files, settings.nodeName(), contact, () -> runningPods.get());
-        return servers.through(
-                next ->
-                        new OfflineTransport(
-                                next,
-                                settings.nodeName(),
-                                contact,
-                                restored,
-                                key -> podSaver.ifPresent(saver -> saver.objectChanged(key))));
+        return servers.through(next ->
+                new OfflineTransport(
+                        next,
+                        settings.nodeName(),
+                        contact,
+                        restored,
+                        key -> podSaver.ifPresent(saver -> saver.objectChanged(key))));
     }
 
     /**

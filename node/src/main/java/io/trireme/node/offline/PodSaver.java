@@ -72,18 +72,17 @@ final class PodSaver {
     /** A pod's end does not wait for the next save: a power cut would bring the pod back. */
     void follow() {
         pods.addHandler(
-                EventHandler.onChange(
-                        pod -> {
-                            wakeup.signal();
-                            try {
-                                removeIfEnded(pod);
-                            } catch (IOException e) {
-                                log.atError()
-                                        .addKeyValue("pod", ObjectKey.of(pod))
-                                        .setCause(e)
-                                        .log("cannot remove a pod from the saved state");
-                            }
-                        }));
+                EventHandler.onChange(pod -> {
+                    wakeup.signal();
+                    try {
+                        removeIfEnded(pod);
+                    } catch (IOException e) {
+                        log.atError()
+                                .addKeyValue("pod", ObjectKey.of(pod))
+                                .setCause(e)
+                                .log("cannot remove a pod from the saved state");
+                    }
+                }));
     }
 
     private void removeIfEnded(Pod pod) throws IOException {
@@ -191,12 +190,11 @@ final class PodSaver {
                 && references.stream().anyMatch(StateKey::isConfidential)) {
             obstacle = Optional.of("it needs a Secret, and --saved-state is not all");
         }
-        obstacle.ifPresent(
-                reason ->
-                        log.atInfo()
-                                .addKeyValue("pod", ObjectKey.of(pod))
-                                .addKeyValue("reason", reason)
-                                .log("after a reboot, this pod will wait for an API server"));
+        obstacle.ifPresent(reason ->
+                log.atInfo()
+                        .addKeyValue("pod", ObjectKey.of(pod))
+                        .addKeyValue("reason", reason)
+                        .log("after a reboot, this pod will wait for an API server"));
         return new Verdict(obstacle.isEmpty(), storage);
     }
 

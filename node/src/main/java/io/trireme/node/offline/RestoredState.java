@@ -70,12 +70,10 @@ final class RestoredState {
 
     Optional<ApiStream> findWatch(SavedRead read) {
         return findObjects(read.key())
-                .map(
-                        objects ->
-                                read.key().resource().equals("endpointslices")
-                                        ? watchSlices(objects)
-                                        : new RestoredWatch(contact, List::of)
-                                                .beginningWith(objects));
+                .map(objects ->
+                        read.key().resource().equals("endpointslices")
+                                ? watchSlices(objects)
+                                : new RestoredWatch(contact, List::of).beginningWith(objects));
     }
 
     private RestoredWatch watchSlices(List<ObjectNode> saved) {

@@ -211,11 +211,10 @@ final class StateFiles {
     void retain(Predicate<String> resources, Set<StateKey> kept) throws IOException {
         var names = Set.copyOf(kept.stream().map(StateKey::fileName).toList());
         List<Path> unused =
-                list(
-                        name ->
-                                name.contains("-")
-                                        && resources.test(name.substring(0, name.indexOf('-')))
-                                        && !names.contains(name));
+                list(name ->
+                        name.contains("-")
+                                && resources.test(name.substring(0, name.indexOf('-')))
+                                && !names.contains(name));
         for (Path file : unused) {
             Files.deleteIfExists(file);
         }

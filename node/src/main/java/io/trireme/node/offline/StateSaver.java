@@ -86,11 +86,10 @@ final class StateSaver {
         var changed = new AtomicBoolean(true);
         collections.add(new Collection(key, informer, changed));
         informer.addHandler(
-                EventHandler.onChange(
-                        _ -> {
-                            changed.set(true);
-                            wakeup.signal();
-                        }));
+                EventHandler.onChange(_ -> {
+                    changed.set(true);
+                    wakeup.signal();
+                }));
     }
 
     /** Runs until it is interrupted. */

@@ -45,12 +45,11 @@ final class Intervals {
     /** The elements of an nftables set, with their braces. */
     static String elements(List<Interval> intervals, Function<BigInteger, String> text) {
         return union(intervals).stream()
-                .map(
-                        one ->
-                                text.apply(one.first())
-                                        + (one.first().equals(one.last())
-                                                ? ""
-                                                : "-" + text.apply(one.last())))
+                .map(one ->
+                        text.apply(one.first())
+                                + (one.first().equals(one.last())
+                                        ? ""
+                                        : "-" + text.apply(one.last())))
                 .collect(Collectors.joining(", ", "{ ", " }"));
     }
 }

@@ -57,14 +57,13 @@ record LocalPod(Pod pod, List<InetAddress> addresses) {
             report.addresses().forEach(address -> holders.put(address, report.uid()));
         }
         var merged = new ArrayList<LocalPod>();
-        pods.forEach(
-                (uid, local) ->
-                        merged.add(
-                                new LocalPod(
-                                        local.pod(),
-                                        local.addresses().stream()
-                                                .filter(address -> holders.get(address).equals(uid))
-                                                .toList())));
+        pods.forEach((uid, local) ->
+                merged.add(
+                        new LocalPod(
+                                local.pod(),
+                                local.addresses().stream()
+                                        .filter(address -> holders.get(address).equals(uid))
+                                        .toList())));
         return merged;
     }
 

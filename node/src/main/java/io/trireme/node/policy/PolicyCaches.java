@@ -53,11 +53,10 @@ final class PolicyCaches {
                 EventHandler.onChange(slice -> findGroup(slice).ifPresent(_ -> changed.run())));
         pods.addHandler(EventHandler.onChange(_ -> changed.run()));
         policies.addHandler(
-                EventHandler.onChange(
-                        policy -> {
-                            parsed.remove(ObjectKey.of(policy));
-                            changed.run();
-                        }));
+                EventHandler.onChange(policy -> {
+                    parsed.remove(ObjectKey.of(policy));
+                    changed.run();
+                }));
     }
 
     boolean hasSynced() {

@@ -92,11 +92,10 @@ final class PolicyRules {
             List<Interval> ranges =
                     rule.ranges().stream()
                             .filter(range -> range.protocol().equals(protocol))
-                            .map(
-                                    range ->
-                                            new Interval(
-                                                    BigInteger.valueOf(range.first()),
-                                                    BigInteger.valueOf(range.last())))
+                            .map(range ->
+                                    new Interval(
+                                            BigInteger.valueOf(range.first()),
+                                            BigInteger.valueOf(range.last())))
                             .toList();
             if (!ranges.isEmpty()) {
                 rules.add(

@@ -47,20 +47,17 @@ final class HealthCheckServers implements AutoCloseable {
         if (all) {
             checks.clear();
         }
-        plans.forEach(
-                (service, plan) ->
-                        checks.compute(service, (_, _) -> plan.healthCheck().orElse(null)));
+        plans.forEach((service, plan) ->
+                checks.compute(service, (_, _) -> plan.healthCheck().orElse(null)));
         var byPort = new HashMap<Integer, Status>();
-        checks.forEach(
-                (service, check) ->
-                        byPort.put(check.port(), new Status(service, check.localEndpoints())));
+        checks.forEach((service, check) ->
+                byPort.put(check.port(), new Status(service, check.localEndpoints())));
         statuses = byPort;
-        listeners.forEach(
-                (port, listener) -> {
-                    if (!byPort.containsKey(port)) {
-                        listener.close();
-                    }
-                });
+        listeners.forEach((port, listener) -> {
+            if (!byPort.containsKey(port)) {
+                listener.close();
+            }
+        });
         listeners.keySet().retainAll(byPort.keySet());
         listen();
     }

@@ -59,20 +59,18 @@ final class Ruleset {
         plans.forEach((service, plan) -> replaceClaims(service, plan.frontends(), previous));
         var deltas = new LinkedHashMap<NftObject, Integer>();
         var udpBackends = new LinkedHashMap<Frontend, List<Backend>>();
-        previous.forEach(
-                (frontend, before) -> {
-                    Optional<FrontendPlan> after = winner(frontend);
-                    if (after.equals(before)) {
-                        return;
-                    }
-                    before.ifPresent(plan -> count(plan, -1, deltas));
-                    after.ifPresent(plan -> count(plan, 1, deltas));
-                    if (frontend.protocol() == Frontend.Protocol.UDP) {
-                        udpBackends.put(
-                                frontend,
-                                after.map(plan -> plan.port().serving()).orElse(List.of()));
-                    }
-                });
+        previous.forEach((frontend, before) -> {
+            Optional<FrontendPlan> after = winner(frontend);
+            if (after.equals(before)) {
+                return;
+            }
+            before.ifPresent(plan -> count(plan, -1, deltas));
+            after.ifPresent(plan -> count(plan, 1, deltas));
+            if (frontend.protocol() == Frontend.Protocol.UDP) {
+                udpBackends.put(
+                        frontend, after.map(plan -> plan.port().serving()).orElse(List.of()));
+            }
+        });
         var change =
                 new Change(
                         new ArrayList<>(),

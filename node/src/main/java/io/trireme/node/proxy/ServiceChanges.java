@@ -95,28 +95,25 @@ final class ServiceChanges {
         slices.addIndex(
                 BY_SERVICE, slice -> serviceOf(slice).stream().map(ObjectKey::toString).toList());
         services.addHandler(
-                handler(
-                        (_, service) -> {
-                            metrics.serviceChanged();
-                            changed.add(ObjectKey.of(service));
-                        }));
+                handler((_, service) -> {
+                    metrics.serviceChanged();
+                    changed.add(ObjectKey.of(service));
+                }));
         slices.addHandler(
-                handler(
-                        (before, slice) -> {
-                            metrics.endpointsChanged();
-                            before.ifPresent(old -> sliceUpdated(old, slice));
-                            serviceOf(slice).ifPresent(changed::add);
-                        }));
+                handler((before, slice) -> {
+                    metrics.endpointsChanged();
+                    before.ifPresent(old -> sliceUpdated(old, slice));
+                    serviceOf(slice).ifPresent(changed::add);
+                }));
         nodes.addHandler(handler((_, _) -> {}));
         peers.addIndex(BY_ADDRESS, ServiceChanges::addresses);
         peers.addHandler(
-                handler(
-                        (before, node) -> {
-                            if (!before.map(ServiceChanges::addresses)
-                                    .equals(Optional.of(addresses(node)))) {
-                                nodeAddressesChanged.set(true);
-                            }
-                        }));
+                handler((before, node) -> {
+                    if (!before.map(ServiceChanges::addresses)
+                            .equals(Optional.of(addresses(node)))) {
+                        nodeAddressesChanged.set(true);
+                    }
+                }));
     }
 
     boolean hasSynced() {
@@ -231,10 +228,8 @@ final class ServiceChanges {
         String namespace = service.getMetadata().getNamespace();
         List<FrontendPlan> taken =
                 plan.frontends().stream()
-                        .filter(
-                                one ->
-                                        reserved.contains(
-                                                namespace, one.frontend(), one.clusterIp()))
+                        .filter(one ->
+                                reserved.contains(namespace, one.frontend(), one.clusterIp()))
                         .toList();
         for (FrontendPlan one : taken) {
             // Only the address's own node reports it, or a large cluster would flood the API.
@@ -253,16 +248,14 @@ final class ServiceChanges {
         try {
             ServicePlan plan =
                     services.find(key)
-                            .map(
-                                    service ->
-                                            withoutReserved(
+                            .map(service ->
+                                    withoutReserved(
+                                            service,
+                                            ServicePlan.of(
                                                     service,
-                                                    ServicePlan.of(
-                                                            service,
-                                                            slices.byIndex(
-                                                                    BY_SERVICE, key.toString()),
-                                                            node,
-                                                            avoided)))
+                                                    slices.byIndex(BY_SERVICE, key.toString()),
+                                                    node,
+                                                    avoided)))
                             .orElse(ServicePlan.NONE);
             if (!plan.problems().isEmpty()) {
                 log.atWarn()
@@ -281,10 +274,8 @@ final class ServiceChanges {
     private void sliceUpdated(EndpointSlice before, EndpointSlice after) {
         triggerTime(after)
                 .filter(time -> !Optional.of(time).equals(triggerTime(before)))
-                .ifPresent(
-                        time ->
-                                serviceOf(after)
-                                        .ifPresent(key -> triggerTimes.putIfAbsent(key, time)));
+                .ifPresent(time ->
+                        serviceOf(after).ifPresent(key -> triggerTimes.putIfAbsent(key, time)));
         // The label may have changed, which moves the slice from one Service to another.
         serviceOf(before).ifPresent(changed::add);
     }

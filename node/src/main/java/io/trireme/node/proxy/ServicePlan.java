@@ -132,12 +132,10 @@ record ServicePlan(
                     PortEndpoints.of(slices, selector, node, problems::add).avoiding(suspects);
             endpoints
                     .localReady()
-                    .forEach(
-                            backend ->
-                                    localReady
-                                            .computeIfAbsent(
-                                                    clusterIp.family(), _ -> new HashSet<>())
-                                            .add(backend.address()));
+                    .forEach(backend ->
+                            localReady
+                                    .computeIfAbsent(clusterIp.family(), _ -> new HashSet<>())
+                                    .add(backend.address()));
             var port =
                     new FrontendPlan.Port(
                             ObjectKey.of(service),

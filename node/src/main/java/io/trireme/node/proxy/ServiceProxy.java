@@ -189,12 +189,11 @@ public final class ServiceProxy implements AutoCloseable {
             if (rejected.isEmpty()) {
                 throw e;
             }
-            rejected.forEach(
-                    (service, cause) ->
-                            log.atError()
-                                    .addKeyValue("service", service)
-                                    .addKeyValue("cause", cause)
-                                    .log("Service is skipped because its rules are rejected"));
+            rejected.forEach((service, cause) ->
+                    log.atError()
+                            .addKeyValue("service", service)
+                            .addKeyValue("cause", cause)
+                            .log("Service is skipped because its rules are rejected"));
             batch.plans().keySet().removeAll(rejected.keySet());
             ruleset = new Ruleset(node, layout);
             change = ruleset.update(batch.plans());

@@ -27,12 +27,9 @@ record UdpFlow(InetAddress destination, int port, Backend backend) {
         int backendPort = Integer.parseInt(entry.group(4));
         return IpPrefix.parseAddress(entry.group(3))
                 .map(address -> new Backend(address, backendPort))
-                .flatMap(
-                        backend ->
-                                IpPrefix.parseAddress(entry.group(1))
-                                        .map(
-                                                destination ->
-                                                        new UdpFlow(destination, port, backend)));
+                .flatMap(backend ->
+                        IpPrefix.parseAddress(entry.group(1))
+                                .map(destination -> new UdpFlow(destination, port, backend)));
     }
 
     /**

@@ -80,11 +80,10 @@ final class ConnectionPoolIT {
                                 Duration.ofMinutes(1),
                                 Duration.ofMinutes(1));
         pool =
-                new ConnectionPool(
-                        () -> {
-                            connections.incrementAndGet();
-                            return new HttpTransport(client);
-                        });
+                new ConnectionPool(() -> {
+                    connections.incrementAndGet();
+                    return new HttpTransport(client);
+                });
     }
 
     @AfterEach

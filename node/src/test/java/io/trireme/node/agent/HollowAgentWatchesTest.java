@@ -95,11 +95,10 @@ final class HollowAgentWatchesTest {
         String resumed = ".*resourceVersion=" + server.revision() + "&.*triremeView=peer";
 
         await().atMost(LIMIT)
-                .until(
-                        () -> {
-                            server.endWatches();
-                            return !requests(server, resumed).isEmpty();
-                        });
+                .until(() -> {
+                    server.endWatches();
+                    return !requests(server, resumed).isEmpty();
+                });
     }
 
     @Test

@@ -52,10 +52,9 @@ final class NodeCertificateTest {
     void rotationIsSpreadOverSeventyToNinetyPercentOfTheLifetime() {
         var random = new Random(1);
         var seconds =
-                Stream.generate(
-                                () ->
-                                        Credential.rotationTime(
-                                                Instant.EPOCH, Instant.ofEpochSecond(100), random))
+                Stream.generate(() ->
+                                Credential.rotationTime(
+                                        Instant.EPOCH, Instant.ofEpochSecond(100), random))
                         .limit(1000)
                         .mapToLong(Instant::getEpochSecond)
                         .summaryStatistics();

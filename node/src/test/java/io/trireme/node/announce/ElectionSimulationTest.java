@@ -37,82 +37,77 @@ final class ElectionSimulationTest {
 
     @Test
     void crashesPausesAndWithdrawalsNeverGiveAnAddressTwoHolders() {
-        forEachSeed(
-                segment -> {
-                    for (int i = 0; i < 30; i++) {
-                        segment.randomFault();
-                        segment.run(segment.random.nextInt(2500));
-                    }
-                    segment.heal();
-                    segment.run(FAILOVER_MILLIS_MAX);
-                    segment.assertSettled();
-                });
+        forEachSeed(segment -> {
+            for (int i = 0; i < 30; i++) {
+                segment.randomFault();
+                segment.run(segment.random.nextInt(2500));
+            }
+            segment.heal();
+            segment.run(FAILOVER_MILLIS_MAX);
+            segment.assertSettled();
+        });
     }
 
     @Test
     void afterPartitionsAndLossOneMachineHoldsEachAddressAndClientsKnowIt() {
-        forEachSeed(
-                segment -> {
-                    segment.exclusive = false;
-                    segment.loss = 0.3;
-                    for (int i = 0; i < 15; i++) {
-                        segment.randomFault();
-                        segment.machines.forEach(one -> one.side = segment.random.nextInt(2));
-                        segment.run(segment.random.nextInt(4000));
-                    }
-                    segment.heal();
-                    segment.run(FAILOVER_MILLIS_MAX + 1000);
-                    segment.assertSettled();
-                });
+        forEachSeed(segment -> {
+            segment.exclusive = false;
+            segment.loss = 0.3;
+            for (int i = 0; i < 15; i++) {
+                segment.randomFault();
+                segment.machines.forEach(one -> one.side = segment.random.nextInt(2));
+                segment.run(segment.random.nextInt(4000));
+            }
+            segment.heal();
+            segment.run(FAILOVER_MILLIS_MAX + 1000);
+            segment.assertSettled();
+        });
     }
 
     @Test
     void anotherMachineTakesOverInTimeAndIsNotPreempted() {
-        forEachSeed(
-                segment -> {
-                    segment.run(FAILOVER_MILLIS_MAX + segment.random.nextInt(200));
-                    Machine first = segment.holder(FIRST);
-                    first.alive = false;
-                    segment.run(FAILOVER_MILLIS_MAX);
-                    Machine second = segment.holder(FIRST);
-                    assertNotEquals(first, second);
+        forEachSeed(segment -> {
+            segment.run(FAILOVER_MILLIS_MAX + segment.random.nextInt(200));
+            Machine first = segment.holder(FIRST);
+            first.alive = false;
+            segment.run(FAILOVER_MILLIS_MAX);
+            Machine second = segment.holder(FIRST);
+            assertNotEquals(first, second);
 
-                    segment.restart(first);
-                    segment.run(5000);
-                    assertEquals(second, segment.holder(FIRST));
-                });
+            segment.restart(first);
+            segment.run(5000);
+            assertEquals(second, segment.holder(FIRST));
+        });
     }
 
     @Test
     void releasedAddressMovesWithinASecondButOnlyToAFullCandidate() {
-        forEachSeed(
-                segment -> {
-                    segment.run(FAILOVER_MILLIS_MAX);
-                    Machine first = segment.holder(FIRST);
-                    segment.machines.forEach(one -> one.candidacy = Candidacy.KEEP);
-                    segment.run(3000);
-                    assertEquals(first, segment.holder(FIRST));
+        forEachSeed(segment -> {
+            segment.run(FAILOVER_MILLIS_MAX);
+            Machine first = segment.holder(FIRST);
+            segment.machines.forEach(one -> one.candidacy = Candidacy.KEEP);
+            segment.run(3000);
+            assertEquals(first, segment.holder(FIRST));
 
-                    Machine next = segment.machines.get((segment.machines.indexOf(first) + 1) % 5);
-                    next.candidacy = Candidacy.FULL;
-                    first.candidacy = Candidacy.NONE;
-                    segment.run(1000);
-                    assertEquals(next, segment.holder(FIRST));
-                });
+            Machine next = segment.machines.get((segment.machines.indexOf(first) + 1) % 5);
+            next.candidacy = Candidacy.FULL;
+            first.candidacy = Candidacy.NONE;
+            segment.run(1000);
+            assertEquals(next, segment.holder(FIRST));
+        });
     }
 
     @Test
     void addressOfAMachineOutsideTheElectionIsTakenOnlyOnceThatIsSilent() {
-        forEachSeed(
-                segment -> {
-                    segment.strangerHasFirst = true;
-                    segment.run(6000);
-                    assertTrue(segment.announced.stream().noneMatch(FIRST::equals));
+        forEachSeed(segment -> {
+            segment.strangerHasFirst = true;
+            segment.run(6000);
+            assertTrue(segment.announced.stream().noneMatch(FIRST::equals));
 
-                    segment.strangerHasFirst = false;
-                    segment.run(FAILOVER_MILLIS_MAX);
-                    segment.assertSettled();
-                });
+            segment.strangerHasFirst = false;
+            segment.run(FAILOVER_MILLIS_MAX);
+            segment.assertSettled();
+        });
     }
 
     private static void forEachSeed(Consumer<Segment> scenario) {

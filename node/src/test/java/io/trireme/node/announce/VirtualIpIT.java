@@ -117,12 +117,10 @@ final class VirtualIpIT {
     private void awaitServedBy(Server server) {
         for (String address : ADDRESSES) {
             eventually()
-                    .untilAsserted(
-                            () ->
-                                    assertEquals(
-                                            server.host().name(),
-                                            client.tcp(address, TestHost.PORT, TestHost.SHORT)
-                                                    .server()));
+                    .untilAsserted(() ->
+                            assertEquals(
+                                    server.host().name(),
+                                    client.tcp(address, TestHost.PORT, TestHost.SHORT).server()));
         }
     }
 

@@ -80,9 +80,8 @@ final class WireFormatTest {
         assertEquals(
                 entries,
                 payloads.stream()
-                        .flatMap(
-                                payload ->
-                                        decode(receiver, payload).orElseThrow().entries().stream())
+                        .flatMap(payload ->
+                                decode(receiver, payload).orElseThrow().entries().stream())
                         .toList());
     }
 

@@ -19,8 +19,9 @@ class ContainerdConfigTest {
         var config =
                 ContainerdConfig.parse(
                         """
-    {"containerd": {"defaultRuntimeName": "crun", "runtimes": {
-      "runc": {"options": null}, "crun": {"options": {"SystemdCgroup": true}}}}}""");
+                        {"containerd": {"defaultRuntimeName": "crun", "runtimes": {
+                          "runc": {"options": null}, "crun": {"options": {"SystemdCgroup": true}}}}}\
+                        """);
         assertEquals(Optional.of(Cri.CgroupDriver.SYSTEMD), config.findCgroupDriver());
         assertEquals(Optional.empty(), ContainerdConfig.parse("{}").findCgroupDriver());
     }

@@ -50,16 +50,11 @@ final class RuntimeListsIT {
             var filter = request.getFilter();
             var items =
                     sandboxes.stream()
-                            .filter(
-                                    one ->
-                                            matches(
-                                                    one.getLabelsMap(),
-                                                    filter.getLabelSelectorMap()))
-                            .filter(
-                                    one ->
-                                            !filter.hasState()
-                                                    || one.getState()
-                                                            == filter.getState().getState())
+                            .filter(one ->
+                                    matches(one.getLabelsMap(), filter.getLabelSelectorMap()))
+                            .filter(one ->
+                                    !filter.hasState()
+                                            || one.getState() == filter.getState().getState())
                             .toList();
             send(Cri.ListPodSandboxResponse.newBuilder().addAllItems(items).build(), response);
         }

@@ -47,9 +47,10 @@ final class ClusterZoneIT {
         dns.addSlice(
                 "db",
                 """
-            `ports`:[{`name`:`sql`,`port`:5432}],`endpoints`:[{`addresses`:[`10.1.0.1`],`hostname`:`db-0`},
-            {`addresses`:[`10.1.0.2`],`conditions`:{`ready`:true}},
-            {`addresses`:[`10.1.0.3`],`hostname`:`db-2`,`conditions`:{`ready`:false}}]""");
+                `ports`:[{`name`:`sql`,`port`:5432}],`endpoints`:[{`addresses`:[`10.1.0.1`],`hostname`:`db-0`},
+                {`addresses`:[`10.1.0.2`],`conditions`:{`ready`:true}},
+                {`addresses`:[`10.1.0.3`],`hostname`:`db-2`,`conditions`:{`ready`:false}}]\
+                """);
         dns.addSlice(
                 "db",
                 "`ports`:[{`name`:`sql`,`port`:5432}],`endpoints`:[{`addresses`:[`10.1.0.1`],`hostname`:`db-0`}]");
@@ -91,51 +92,51 @@ final class ClusterZoneIT {
             delimiter = '|',
             textBlock =
                     """
-        web.Z A | NOERROR; A 10.96.0.5
-        web.Z A +tcp | NOERROR; A 10.96.0.5
-        web.Z AAAA | NOERROR; AAAA fd00::5
-        web.Z MX | NOERROR
-        web.Z ANY | NOERROR; A 10.96.0.5; AAAA fd00::5
-        _http._tcp.web.Z SRV | NOERROR; SRV 0 100 80 web.Z.
-        _http._tcp.web.Z A | NOERROR
-        _http._udp.web.Z SRV | NXDOMAIN
-        _udp.web.Z SRV | NOERROR
-        -x 10.96.0.5 | NOERROR; PTR web.Z.
-        -x fd00::5 | NOERROR; PTR web.Z.
-        db.Z A | NOERROR; A 10.1.0.1; A 10.1.0.2
-        db.Z AAAA | NOERROR
-        db-0.db.Z A | NOERROR; A 10.1.0.1
-        10-1-0-2.db.Z A | NOERROR; A 10.1.0.2
-        db-2.db.Z A | NXDOMAIN
-        _sql._tcp.db.Z SRV | NOERROR; SRV 0 50 5432 10-1-0-2.db.Z.; SRV 0 50 5432 db-0.db.Z.
-        -x 10.1.0.1 | NOERROR; PTR db-0.db.Z.
-        -x 10.1.0.3 | NXDOMAIN
-        peers.Z AAAA | NOERROR; AAAA fd01::3
-        peers.Z SRV | NOERROR; SRV 0 100 0 fd01--3.peers.Z.
-        empty.Z A | NXDOMAIN
-        none.Z A | NXDOMAIN
-        web.Z.Z A | NXDOMAIN
-        web\\.Z A | NXDOMAIN
-        Z A | NOERROR
-        other.svc.cluster.local A | NXDOMAIN
-        alias.Z A | NOERROR; A 10.96.0.5; CNAME web.Z.
-        outside.Z CNAME | NOERROR; CNAME db.example.com.
-        outside.Z A | SERVFAIL; CNAME db.example.com.
-        dangling.Z A | NXDOMAIN; CNAME none.Z.
-        literal.Z A | NOERROR; A 192.0.2.1
-        long.Z CNAME | SERVFAIL
-        10-2-3-4.ns.pod.cluster.local A | NOERROR; A 10.2.3.4
-        fd01--7.ns.pod.cluster.local AAAA | NOERROR; AAAA fd01::7
-        10-2-3.ns.pod.cluster.local A | NXDOMAIN
-        dns-version.cluster.local TXT | NOERROR; TXT "1.1.0"
-        cluster.local SOA | NOERROR; SOA ns.dns.cluster.local. hostmaster.cluster.local. 1 7200 1800 86400 5
-        cluster.local NS | NOERROR; NS ns.dns.cluster.local.
-        ns.dns.cluster.local A | NOERROR; A 10.96.0.10
-        example.com A | SERVFAIL
-        version.bind CH TXT | REFUSED
-        web.Z A +opcode=update | NOTIMP
-        web.Z A +edns=1 +noednsnegotiation | BADVERS
-        """)
+                    web.Z A | NOERROR; A 10.96.0.5
+                    web.Z A +tcp | NOERROR; A 10.96.0.5
+                    web.Z AAAA | NOERROR; AAAA fd00::5
+                    web.Z MX | NOERROR
+                    web.Z ANY | NOERROR; A 10.96.0.5; AAAA fd00::5
+                    _http._tcp.web.Z SRV | NOERROR; SRV 0 100 80 web.Z.
+                    _http._tcp.web.Z A | NOERROR
+                    _http._udp.web.Z SRV | NXDOMAIN
+                    _udp.web.Z SRV | NOERROR
+                    -x 10.96.0.5 | NOERROR; PTR web.Z.
+                    -x fd00::5 | NOERROR; PTR web.Z.
+                    db.Z A | NOERROR; A 10.1.0.1; A 10.1.0.2
+                    db.Z AAAA | NOERROR
+                    db-0.db.Z A | NOERROR; A 10.1.0.1
+                    10-1-0-2.db.Z A | NOERROR; A 10.1.0.2
+                    db-2.db.Z A | NXDOMAIN
+                    _sql._tcp.db.Z SRV | NOERROR; SRV 0 50 5432 10-1-0-2.db.Z.; SRV 0 50 5432 db-0.db.Z.
+                    -x 10.1.0.1 | NOERROR; PTR db-0.db.Z.
+                    -x 10.1.0.3 | NXDOMAIN
+                    peers.Z AAAA | NOERROR; AAAA fd01::3
+                    peers.Z SRV | NOERROR; SRV 0 100 0 fd01--3.peers.Z.
+                    empty.Z A | NXDOMAIN
+                    none.Z A | NXDOMAIN
+                    web.Z.Z A | NXDOMAIN
+                    web\\.Z A | NXDOMAIN
+                    Z A | NOERROR
+                    other.svc.cluster.local A | NXDOMAIN
+                    alias.Z A | NOERROR; A 10.96.0.5; CNAME web.Z.
+                    outside.Z CNAME | NOERROR; CNAME db.example.com.
+                    outside.Z A | SERVFAIL; CNAME db.example.com.
+                    dangling.Z A | NXDOMAIN; CNAME none.Z.
+                    literal.Z A | NOERROR; A 192.0.2.1
+                    long.Z CNAME | SERVFAIL
+                    10-2-3-4.ns.pod.cluster.local A | NOERROR; A 10.2.3.4
+                    fd01--7.ns.pod.cluster.local AAAA | NOERROR; AAAA fd01::7
+                    10-2-3.ns.pod.cluster.local A | NXDOMAIN
+                    dns-version.cluster.local TXT | NOERROR; TXT "1.1.0"
+                    cluster.local SOA | NOERROR; SOA ns.dns.cluster.local. hostmaster.cluster.local. 1 7200 1800 86400 5
+                    cluster.local NS | NOERROR; NS ns.dns.cluster.local.
+                    ns.dns.cluster.local A | NOERROR; A 10.96.0.10
+                    example.com A | SERVFAIL
+                    version.bind CH TXT | REFUSED
+                    web.Z A +opcode=update | NOTIMP
+                    web.Z A +edns=1 +noednsnegotiation | BADVERS
+                    """)
     void answersAsSpecified(String query, String expected) throws InterruptedException {
         assertEquals(
                 expected.replace("Z", "ns.svc.cluster.local"),
@@ -190,8 +191,9 @@ final class ClusterZoneIT {
         dns.addSlice(
                 "spread",
                 """
-            `endpoints`:[{`addresses`:[`10.2.0.1`],`nodeName`:`a`,`hostname`:`first`},
-            {`addresses`:[`fd02::1`],`nodeName`:`a`},{`addresses`:[`10.2.0.2`],`nodeName`:`b`}]""");
+                `endpoints`:[{`addresses`:[`10.2.0.1`],`nodeName`:`a`,`hostname`:`first`},
+                {`addresses`:[`fd02::1`],`nodeName`:`a`},{`addresses`:[`10.2.0.2`],`nodeName`:`b`}]\
+                """);
         String name = "spread.ns.svc.cluster.local";
         assertEquals("NOERROR; A 10.2.0.1; A 10.2.0.2", dns.summary(name + " A"));
 

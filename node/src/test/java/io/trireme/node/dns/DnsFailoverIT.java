@@ -57,10 +57,8 @@ final class DnsFailoverIT {
     private static void awaitFailoverRules(NetworkNamespace node) {
         await().atMost(LIMIT)
                 .pollInterval(Duration.ofMillis(300))
-                .until(
-                        () ->
-                                node.run("nft", "list", "ruleset")
-                                        .contains("mod 1 map { 0 : 192.0.2.2 }"));
+                .until(() ->
+                        node.run("nft", "list", "ruleset").contains("mod 1 map { 0 : 192.0.2.2 }"));
     }
 
     @Test
@@ -125,11 +123,8 @@ final class DnsFailoverIT {
 
     private static void awaitOutput(Process process, String text) {
         await().atMost(LIMIT)
-                .until(
-                        () ->
-                                process.inputReader(UTF_8)
-                                        .lines()
-                                        .anyMatch(line -> line.contains(text)));
+                .until(() ->
+                        process.inputReader(UTF_8).lines().anyMatch(line -> line.contains(text)));
     }
 
     @Test

@@ -34,8 +34,9 @@ final class DnsProcess {
                     FakeNode.parse(
                             Node.class,
                             """
-                {`metadata`:{`name`:`n%1$d`},`status`:{`addresses`:[{`type`:`InternalIP`,`address`:`192.0.2.%1$d`}],
-                `conditions`:[{`type`:`Ready`,`status`:`True`}]}}"""
+                            {`metadata`:{`name`:`n%1$d`},`status`:{`addresses`:[{`type`:`InternalIP`,`address`:`192.0.2.%1$d`}],
+                            `conditions`:[{`type`:`Ready`,`status`:`True`}]}}\
+                            """
                                     .formatted(i)));
         }
         var reachable = new CompletableFuture<Void>();

@@ -94,8 +94,9 @@ final class LoopbackDns implements AutoCloseable {
                 FakeNode.parse(
                         EndpointSlice.class,
                         """
-            {`metadata`:{`namespace`:`ns`,`name`:`%s`,`labels`:{`kubernetes.io/service-name`:`%s`,
-            `service.kubernetes.io/headless`:``}},%s}"""
+                        {`metadata`:{`namespace`:`ns`,`name`:`%s`,`labels`:{`kubernetes.io/service-name`:`%s`,
+                        `service.kubernetes.io/headless`:``}},%s}\
+                        """
                                 .formatted(name, service, members)));
         var slices = node.context.informers().informer(EndpointSlice.class);
         await().pollDelay(Duration.ZERO)

@@ -74,12 +74,11 @@ final class HollowNodeTest {
     @Test
     void heartbeatGoesOnAfterAnUnexpectedFailure() {
         var failing = new AtomicBoolean(true);
-        server.intercept(
-                call -> {
-                    if (call.pathAndQuery().contains("/nodes/") && failing.getAndSet(false)) {
-                        throw new IllegalStateException("on purpose");
-                    }
-                });
+        server.intercept(call -> {
+            if (call.pathAndQuery().contains("/nodes/") && failing.getAndSet(false)) {
+                throw new IllegalStateException("on purpose");
+            }
+        });
         try (var _ = openNode()) {
             await().until(() -> !server.stored(Lease.class).isEmpty());
         }

@@ -58,16 +58,15 @@ final class LeaseGuardTest {
                 Thread.startVirtualThread(pods);
 
                 await().atMost(Duration.ofMinutes(1))
-                        .until(
-                                () -> {
-                                    renew(original);
-                                    return client.resource(Node.class)
-                                            .require(ObjectKey.clusterScoped("n"))
-                                            .getMetadata()
-                                            .getAnnotations()
-                                            .getOrDefault("trireme.io/duplicate", "")
-                                            .endsWith("Z 192.0.2.2");
-                                });
+                        .until(() -> {
+                            renew(original);
+                            return client.resource(Node.class)
+                                    .require(ObjectKey.clusterScoped("n"))
+                                    .getMetadata()
+                                    .getAnnotations()
+                                    .getOrDefault("trireme.io/duplicate", "")
+                                    .endsWith("Z 192.0.2.2");
+                        });
                 assertFalse(pods.isDone());
                 assertEquals(List.of(), displaced);
             }

@@ -122,15 +122,14 @@ public final class NetworkNamespace implements AutoCloseable {
         Thread.ofPlatform()
                 .name("network-namespace")
                 .daemon()
-                .start(
-                        () -> {
-                            try {
-                                enter();
-                                result.complete(code.call());
-                            } catch (Throwable e) {
-                                result.completeExceptionally(e);
-                            }
-                        });
+                .start(() -> {
+                    try {
+                        enter();
+                        result.complete(code.call());
+                    } catch (Throwable e) {
+                        result.completeExceptionally(e);
+                    }
+                });
         try {
             return result.get();
         } catch (ExecutionException e) {

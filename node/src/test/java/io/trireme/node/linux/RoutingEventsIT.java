@@ -17,24 +17,26 @@ final class RoutingEventsIT {
                 var events = node.call(() -> RoutingEvents.open(SocketNamespace.OF_THIS_PROCESS))) {
             node.ip(
                     """
-        link add trireme0 up type bridge
-        address add 10.244.0.1/24 dev trireme0
-        address add 10.96.0.10/32 dev lo scope host
-        route add 10.244.1.0/24 dev trireme0 proto 116
-        route add fd44::/64 dev trireme0 proto 116
-        rule add priority 116 table 116""");
+                    link add trireme0 up type bridge
+                    address add 10.244.0.1/24 dev trireme0
+                    address add 10.96.0.10/32 dev lo scope host
+                    route add 10.244.1.0/24 dev trireme0 proto 116
+                    route add fd44::/64 dev trireme0 proto 116
+                    rule add priority 116 table 116\
+                    """);
             node.run("sh", "-c", "echo 1 >/proc/sys/net/ipv4/ip_forward");
             assertTrue(events.drain());
 
             node.ip(
                     """
-        link add veth0 up master trireme0 type veth peer name veth1
-        link set veth1 up
-        link delete veth0
-                    link add veth2 up master trireme0 type veth peer name veth3
-        address replace 10.244.0.1/24 dev trireme0
-        route add 192.0.2.0/24 dev trireme0
-        route delete 192.0.2.0/24""");
+                    link add veth0 up master trireme0 type veth peer name veth1
+                    link set veth1 up
+                    link delete veth0
+                                link add veth2 up master trireme0 type veth peer name veth3
+                    address replace 10.244.0.1/24 dev trireme0
+                    route add 192.0.2.0/24 dev trireme0
+                    route delete 192.0.2.0/24\
+                    """);
             assertFalse(events.drain());
 
             for (String damage :

@@ -59,13 +59,10 @@ final class HintsTest {
                         });
         try {
             await().atMost(Duration.ofMinutes(1))
-                    .until(
-                            () -> {
-                                var _ =
-                                        socket.send(
-                                                List.of(name), List.of(new Peer("b", loopback)));
-                                return received.contains(name);
-                            });
+                    .until(() -> {
+                        var _ = socket.send(List.of(name), List.of(new Peer("b", loopback)));
+                        return received.contains(name);
+                    });
         } finally {
             listener.interrupt();
             assertTrue(listener.join(Duration.ofMinutes(1)));

@@ -28,7 +28,8 @@ final class PeerTest {
                         """
                         {`metadata`:{`name`:`a`,`labels`:{`%s`:`true`}},`status`:{
                         `addresses`:[{`type`:`InternalIP`,`address`:`%s`}],
-                        `conditions`:[{`type`:`Ready`,`status`:`%s`}]}}"""
+                        `conditions`:[{`type`:`Ready`,`status`:`%s`}]}}\
+                        """
                                 .formatted(label, address, ready));
 
         assertEquals(probed, Peer.find(node, IpFamily.IPV4).isPresent());

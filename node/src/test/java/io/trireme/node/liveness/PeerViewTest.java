@@ -25,17 +25,17 @@ final class PeerViewTest {
                 FakeNode.parse(
                         Node.class,
                         """
-            {`metadata`: {`name`: `n2`, `creationTimestamp`: `2026-01-01T00:00:00Z`,
-              `labels`: {`%s`: `always`},
-              `annotations`: {`networking.trireme.io/pod-network`: `wireguard`,
-                `alpha.kubernetes.io/provided-node-ip`: `198.51.100.2`,
-                `networking.trireme.io/cluster-cidr`: `10.244.0.0/16`,
-                `networking.trireme.io/wireguard-key`: `%s=`}},
-             `spec`: {`podCIDR`: `10.244.1.0/24`, `podCIDRs`: [`10.244.1.0/24`, `fd00::/64`]},
-             `status`: {`addresses`: [{`type`: `InternalIP`, `address`: `192.0.2.2`},
-                {`type`: `ExternalIP`, `address`: `198.51.100.2`}],
-              `conditions`: [{`type`: `Ready`, `status`: `%s`}]}}
-            """
+                        {`metadata`: {`name`: `n2`, `creationTimestamp`: `2026-01-01T00:00:00Z`,
+                          `labels`: {`%s`: `always`},
+                          `annotations`: {`networking.trireme.io/pod-network`: `wireguard`,
+                            `alpha.kubernetes.io/provided-node-ip`: `198.51.100.2`,
+                            `networking.trireme.io/cluster-cidr`: `10.244.0.0/16`,
+                            `networking.trireme.io/wireguard-key`: `%s=`}},
+                         `spec`: {`podCIDR`: `10.244.1.0/24`, `podCIDRs`: [`10.244.1.0/24`, `fd00::/64`]},
+                         `status`: {`addresses`: [{`type`: `InternalIP`, `address`: `192.0.2.2`},
+                            {`type`: `ExternalIP`, `address`: `198.51.100.2`}],
+                          `conditions`: [{`type`: `Ready`, `status`: `%s`}]}}
+                        """
                                 .formatted(label, "A".repeat(43), ready));
 
         Node view = ObjectCodec.read(NodePeerView.of(ObjectCodec.write(whole)), Node.class);

@@ -60,7 +60,8 @@ final class MetadataGuardIT {
                         table ip service {
                             chain a { type nat hook prerouting priority -100; ip daddr %1$s dnat to %2$s; }
                             chain b { type nat hook output priority -100; ip daddr %1$s dnat to %2$s; }
-                        }"""
+                        }\
+                        """
                                 .formatted(SERVICE, METADATA));
         // A refusal proves something only if the connection succeeds without the guard.
         for (String address : DENIED) {

@@ -193,14 +193,13 @@ final class NetworkPlanTest {
 
     private static List<String> routes(NetworkPlan plan) {
         return plan.routes().stream()
-                .map(
-                        route ->
-                                "%d %s %s %s"
-                                        .formatted(
-                                                route.table(),
-                                                route.destination(),
-                                                route.gateway().orElseThrow().getHostAddress(),
-                                                route.device()))
+                .map(route ->
+                        "%d %s %s %s"
+                                .formatted(
+                                        route.table(),
+                                        route.destination(),
+                                        route.gateway().orElseThrow().getHostAddress(),
+                                        route.device()))
                 .toList();
     }
 

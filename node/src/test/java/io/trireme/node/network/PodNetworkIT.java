@@ -188,11 +188,8 @@ final class PodNetworkIT {
         added.getStatus().getAddresses().getFirst().setAddress("192.168.2.7");
         Node moved = nodes.updateStatus(added);
         eventually()
-                .until(
-                        () ->
-                                state(node)
-                                        .contains(
-                                                "10.244.7.0/24 via 10.244.7.1 dev trireme-vxlan"));
+                .until(() ->
+                        state(node).contains("10.244.7.0/24 via 10.244.7.1 dev trireme-vxlan"));
         assertFalse(state(node).contains("via 192.168.1.7 "));
         nodes.delete(moved);
 
@@ -282,16 +279,17 @@ final class PodNetworkIT {
                 "sh",
                 "-ec",
                 """
-                        for family in -4 -6; do
-                          ip $family route show table main | grep -v 'proto kernel' | sort
-                          ip $family route show table all proto 116 | sort
-                          ip $family rule show
-                        done
-                        ip neighbor show nud permanent | sort
-                        ip -brief link show master trireme0 | awk '{ print $1 }'
-                        ip -oneline address show dev trireme0 scope global | awk '{ print $4 }'
-                        cat /proc/sys/net/ipv4/ip_forward /proc/sys/net/bridge/bridge-nf-call-iptables
-                        bridge fdb show dev trireme-vxlan | sort
-                        nft list ruleset""");
+                for family in -4 -6; do
+                  ip $family route show table main | grep -v 'proto kernel' | sort
+                  ip $family route show table all proto 116 | sort
+                  ip $family rule show
+                done
+                ip neighbor show nud permanent | sort
+                ip -brief link show master trireme0 | awk '{ print $1 }'
+                ip -oneline address show dev trireme0 scope global | awk '{ print $4 }'
+                cat /proc/sys/net/ipv4/ip_forward /proc/sys/net/bridge/bridge-nf-call-iptables
+                bridge fdb show dev trireme-vxlan | sort
+                nft list ruleset\
+                """);
     }
 }

@@ -171,7 +171,8 @@ final class SourceGuardIT {
                             link add own up type vxlan id 116 dstport 8472 remote %s
                             address add %s/32 dev own
                             neighbor add %s lladdr %s dev own
-                            route add %3$s dev own"""
+                            route add %3$s dev own\
+                            """
                                     .formatted(
                                             node.ipv4(), inner, b.ipv4(), TunnelPeer.mac("node1")));
             assertFalse(arrives(from, inner, b, b.ipv4()), from.name());
@@ -215,7 +216,8 @@ final class SourceGuardIT {
                 .ip(
                         """
                         address add %s/32 dev eth0
-                        address add %s/128 dev eth0 nodad preferred_lft 0"""
+                        address add %s/128 dev eth0 nodad preferred_lft 0\
+                        """
                                 .formatted(OTHER, OTHER6));
     }
 

@@ -66,7 +66,8 @@ public final class TestCluster implements AutoCloseable {
                             """
                             link add lan%1$d up type bridge
                             address add 192.168.%1$d.254/24 dev lan%1$d
-                            address add fd00:%1$d::254/64 dev lan%1$d"""
+                            address add fd00:%1$d::254/64 dev lan%1$d\
+                            """
                                     .formatted(subnet));
         }
         outside = machine("outside", 3, 9);
@@ -286,7 +287,8 @@ public final class TestCluster implements AutoCloseable {
                         address add %1$s/24 dev eth0
                         address add %2$s/64 dev eth0
                         route add 192.168.0.0/16 via 192.168.%3$d.254
-                        route add fd00::/16 via fd00:%3$d::254"""
+                        route add fd00::/16 via fd00:%3$d::254\
+                        """
                                 .formatted(machine.ipv4(), machine.ipv6(), subnet));
         return machine;
     }

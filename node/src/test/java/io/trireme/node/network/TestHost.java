@@ -107,15 +107,14 @@ public final class TestHost implements AutoCloseable {
     }
 
     public Socket connect(String address, int port, Duration timeout) throws Exception {
-        return namespace.call(
-                () -> {
-                    var socket = new Socket();
-                    socket.setSoTimeout((int) LONG.toMillis());
-                    socket.connect(
-                            new InetSocketAddress(InetAddress.ofLiteral(address), port),
-                            (int) timeout.toMillis());
-                    return socket;
-                });
+        return namespace.call(() -> {
+            var socket = new Socket();
+            socket.setSoTimeout((int) LONG.toMillis());
+            socket.connect(
+                    new InetSocketAddress(InetAddress.ofLiteral(address), port),
+                    (int) timeout.toMillis());
+            return socket;
+        });
     }
 
     /** Sends a line on an open connection, and reads the reply. */

@@ -94,10 +94,9 @@ final class WireGuardIT {
         }
         for (int node : NODES) {
             eventually()
-                    .until(
-                            () ->
-                                    Files.readString(cluster.cniConfig(cluster.node(node)))
-                                            .contains(": 1440"));
+                    .until(() ->
+                            Files.readString(cluster.cniConfig(cluster.node(node)))
+                                    .contains(": 1440"));
             eventually().until(() -> peers(node).size() == 2);
         }
         client = cluster.pod("client", cluster.node(1));
@@ -107,11 +106,8 @@ final class WireGuardIT {
         for (TestHost node : List.of(cluster.node(1), cluster.node(2))) {
             proxies.add(TestProxy.open(cluster.context(node), node));
             eventually()
-                    .until(
-                            () ->
-                                    node.namespace()
-                                            .run("nft", "list", "ruleset")
-                                            .contains("fd96::2"));
+                    .until(() ->
+                            node.namespace().run("nft", "list", "ruleset").contains("fd96::2"));
         }
     }
 
@@ -129,20 +125,14 @@ final class WireGuardIT {
     @Test
     @Order(1)
     void podsAndNodesReachEachOtherEncryptedAndWithoutNat() throws Throwable {
-        assertNothingInClear(
-                () -> {
-                    for (TestHost other :
-                            List.of(server, neighbor, cluster.node(2), cluster.node(3))) {
-                        assertEquals(
-                                new Reply(other, client.ipv4()), call(client, other.ipv4(), PORT));
-                        assertEquals(
-                                new Reply(other, client.ipv6()), call(client, other.ipv6(), PORT));
-                        assertEquals(
-                                new Reply(client, other.ipv4()), call(other, client.ipv4(), PORT));
-                        assertEquals(
-                                new Reply(client, other.ipv6()), call(other, client.ipv6(), PORT));
-                    }
-                });
+        assertNothingInClear(() -> {
+            for (TestHost other : List.of(server, neighbor, cluster.node(2), cluster.node(3))) {
+                assertEquals(new Reply(other, client.ipv4()), call(client, other.ipv4(), PORT));
+                assertEquals(new Reply(other, client.ipv6()), call(client, other.ipv6(), PORT));
+                assertEquals(new Reply(client, other.ipv4()), call(other, client.ipv4(), PORT));
+                assertEquals(new Reply(client, other.ipv6()), call(other, client.ipv6(), PORT));
+            }
+        });
         assertEquals(
                 new Reply(cluster.outside(), cluster.node(1).ipv4()),
                 call(client, cluster.outside().ipv4(), PORT));
@@ -151,19 +141,18 @@ final class WireGuardIT {
     @Test
     @Order(2)
     void servicesAreEncryptedWhateverTheClientAndTheEndpoint() throws Throwable {
-        assertNothingInClear(
-                () -> {
-                    for (String service : SERVICES) {
-                        call(client, service, 80);
-                        call(cluster.node(1), service, 80);
-                    }
-                    for (TestHost from : List.of(client, cluster.node(1), cluster.outside())) {
-                        for (int port : NODE_PORTS) {
-                            call(from, cluster.node(2).ipv4(), port);
-                            call(from, cluster.node(2).ipv6(), port);
-                        }
-                    }
-                });
+        assertNothingInClear(() -> {
+            for (String service : SERVICES) {
+                call(client, service, 80);
+                call(cluster.node(1), service, 80);
+            }
+            for (TestHost from : List.of(client, cluster.node(1), cluster.outside())) {
+                for (int port : NODE_PORTS) {
+                    call(from, cluster.node(2).ipv4(), port);
+                    call(from, cluster.node(2).ipv6(), port);
+                }
+            }
+        });
     }
 
     @Test
@@ -183,24 +172,17 @@ final class WireGuardIT {
     @Order(4)
     void lostDeviceDropsPacketsUntilTheAgentReturns() throws Throwable {
         String key = key(1);
-        assertNothingInClear(
-                () -> {
-                    cluster.network(1).close();
-                    call(client, server.ipv4(), PORT);
-                    cluster.node(1).namespace().ip("link delete trireme-wg");
-                    sendEverywhere();
-                    // The node must neither fall back without its annotations, nor change its key.
-                    annotate(
-                            1,
-                            Map.of(
-                                    PodNetworkMode.ANNOTATION,
-                                    "",
-                                    PodNetworkMode.KEY_ANNOTATION,
-                                    ""));
-                    cluster.restartNetwork(1, NEVER);
-                    eventually().until(() -> key(1), key::equals);
-                    call(client, server.ipv4(), PORT);
-                });
+        assertNothingInClear(() -> {
+            cluster.network(1).close();
+            call(client, server.ipv4(), PORT);
+            cluster.node(1).namespace().ip("link delete trireme-wg");
+            sendEverywhere();
+            // The node must neither fall back without its annotations, nor change its key.
+            annotate(1, Map.of(PodNetworkMode.ANNOTATION, "", PodNetworkMode.KEY_ANNOTATION, ""));
+            cluster.restartNetwork(1, NEVER);
+            eventually().until(() -> key(1), key::equals);
+            call(client, server.ipv4(), PORT);
+        });
     }
 
     @Test
@@ -252,13 +234,12 @@ final class WireGuardIT {
         proxies.set(0, TestProxy.open(cluster.context(cluster.node(1)), cluster.node(1)));
         eventually().until(proxies.getFirst()::isForwarding);
 
-        assertNothingInClear(
-                () -> {
-                    for (String service : SERVICES) {
-                        call(cluster.node(1), service, 80);
-                    }
-                    call(cluster.node(1), cluster.node(2).ipv4(), NODE_PORTS.getLast());
-                });
+        assertNothingInClear(() -> {
+            for (String service : SERVICES) {
+                call(cluster.node(1), service, 80);
+            }
+            call(cluster.node(1), cluster.node(2).ipv4(), NODE_PORTS.getLast());
+        });
     }
 
     @Test
@@ -267,13 +248,11 @@ final class WireGuardIT {
         nodes.delete(nodes.require("", "node2"));
         eventually().until(() -> peers(1), List.of(key(3))::equals);
 
-        assertNothingInClear(
-                () -> {
-                    send(client, neighbor.ipv4(), PORT);
-                    assertThrows(
-                            IOException.class,
-                            () -> neighbor.tcp(client.ipv4(), PORT, TestHost.SHORT));
-                });
+        assertNothingInClear(() -> {
+            send(client, neighbor.ipv4(), PORT);
+            assertThrows(
+                    IOException.class, () -> neighbor.tcp(client.ipv4(), PORT, TestHost.SHORT));
+        });
     }
 
     private static void expose(int number, TestHost endpoint) {

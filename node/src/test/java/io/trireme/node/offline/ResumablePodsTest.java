@@ -30,22 +30,22 @@ final class ResumablePodsTest {
             delimiter = '|',
             textBlock =
                     """
-            true  | name: a                                       | Always    | phase: Running
-            false | name: a                                       | Never     | phase: Running
-            false | name: a                                       | OnFailure | phase: Running
-            false | name: a                                       | Always    | phase: Pending
-            false | name: a                                       | Always    | phase: Failed
-            false | name: a                                       | Always    | phase: Running, reason: Evicted
-            false | name: a                                       | Always    | phase: Running, conditions: [{type: DisruptionTarget, status: "True"}]
-            false | deletionTimestamp: "2026-01-01T00:00:00Z"     | Always    | phase: Running
-            false | annotations: {trireme.io/failover: fenced}    | Always    | phase: Running
-            false | annotations: {kubernetes.io/config.mirror: a} | Always    | phase: Running
-            true  | ownerReferences: [{kind: ReplicaSet}]         | Always    | phase: Running
-            false | ownerReferences: [{kind: StatefulSet}]        | Always    | phase: Running
-            false | ownerReferences: [{kind: StatefulSet}], annotations: {trireme.io/offline-start: "false"} | Always | phase: Running
-            true  | ownerReferences: [{kind: StatefulSet}], annotations: {trireme.io/offline-start: "true"}  | Always | phase: Running
-            false | annotations: {trireme.io/failover: fenced, trireme.io/offline-start: "true"}             | Always | phase: Running
-            """)
+                    true  | name: a                                       | Always    | phase: Running
+                    false | name: a                                       | Never     | phase: Running
+                    false | name: a                                       | OnFailure | phase: Running
+                    false | name: a                                       | Always    | phase: Pending
+                    false | name: a                                       | Always    | phase: Failed
+                    false | name: a                                       | Always    | phase: Running, reason: Evicted
+                    false | name: a                                       | Always    | phase: Running, conditions: [{type: DisruptionTarget, status: "True"}]
+                    false | deletionTimestamp: "2026-01-01T00:00:00Z"     | Always    | phase: Running
+                    false | annotations: {trireme.io/failover: fenced}    | Always    | phase: Running
+                    false | annotations: {kubernetes.io/config.mirror: a} | Always    | phase: Running
+                    true  | ownerReferences: [{kind: ReplicaSet}]         | Always    | phase: Running
+                    false | ownerReferences: [{kind: StatefulSet}]        | Always    | phase: Running
+                    false | ownerReferences: [{kind: StatefulSet}], annotations: {trireme.io/offline-start: "false"} | Always | phase: Running
+                    true  | ownerReferences: [{kind: StatefulSet}], annotations: {trireme.io/offline-start: "true"}  | Always | phase: Running
+                    false | annotations: {trireme.io/failover: fenced, trireme.io/offline-start: "true"}             | Always | phase: Running
+                    """)
     void onlyARunningPodThatAlwaysRestartsIsACandidate(
             boolean candidate, String metadata, String policy, String status) {
 
@@ -63,15 +63,15 @@ final class ResumablePodsTest {
             delimiter = '|',
             textBlock =
                     """
-            true  | volumes: []                     |
-            true  | volumes: []                     | local: {path: /d}, ON_N1
-            true  | volumes: []                     | hostPath: {path: /d}
-            false | volumes: []                     | local: {path: /d}
-            false | volumes: []                     | csi: {driver: d}, ON_N1
-            false | volumes: []                     | nfs: {path: /d}
-            false | volumes: [{nfs: {path: /d}}]    |
-            false | resourceClaims: [{name: gpu}]   |
-            """)
+                    true  | volumes: []                     |
+                    true  | volumes: []                     | local: {path: /d}, ON_N1
+                    true  | volumes: []                     | hostPath: {path: /d}
+                    false | volumes: []                     | local: {path: /d}
+                    false | volumes: []                     | csi: {driver: d}, ON_N1
+                    false | volumes: []                     | nfs: {path: /d}
+                    false | volumes: [{nfs: {path: /d}}]    |
+                    false | resourceClaims: [{name: gpu}]   |
+                    """)
     void podWaitsIfAnotherNodeCouldHaveItsVolumeOrItsDevice(
             boolean starts, String spec, String volume) {
         List<PersistentVolume> volumes =

@@ -110,7 +110,8 @@ final class PolicyEnforcerIT {
                                 """
                                 {`metadata`:{`namespace`:`default`,`name`:`a`},
                                  `spec`:{`type`:`ClusterIP`,`clusterIP`:`10.96.1.1`,`clusterIPs`:[`10.96.1.1`],
-                                 `ports`:[{`name`:`web`,`protocol`:`TCP`,`port`:80}]}}"""));
+                                 `ports`:[{`name`:`web`,`protocol`:`TCP`,`port`:80}]}}\
+                                """));
         cluster.api()
                 .add(
                         parse(
@@ -118,7 +119,8 @@ final class PolicyEnforcerIT {
                                 """
                                 {`metadata`:{`namespace`:`default`,`name`:`a`,`labels`:{`kubernetes.io/service-name`:`a`}},
                                  `addressType`:`IPv4`,`ports`:[{`name`:`web`,`protocol`:`TCP`,`port`:8080}],
-                                 `endpoints`:[{`addresses`:[`%s`],`nodeName`:`node1`}]}"""
+                                 `endpoints`:[{`addresses`:[`%s`],`nodeName`:`node1`}]}\
+                                """
                                         .formatted(a.ipv4())));
         proxy = TestProxy.open(cluster.context(cluster.node(1)), cluster.node(1));
         first = open(1, NEVER);
@@ -142,12 +144,11 @@ final class PolicyEnforcerIT {
         }
         for (int node : List.of(1, 3)) {
             eventually()
-                    .until(
-                            () ->
-                                    !cluster.node(node)
-                                            .namespace()
-                                            .run("nft", "list", "tables")
-                                            .contains("trireme-policy"));
+                    .until(() ->
+                            !cluster.node(node)
+                                    .namespace()
+                                    .run("nft", "list", "tables")
+                                    .contains("trireme-policy"));
         }
     }
 
@@ -177,15 +178,15 @@ final class PolicyEnforcerIT {
                         app("d")
                                 + """
                                 ,`ingress`:[{`from`:[{`ipBlock`:{`cidr`:`0.0.0.0/0`,`except`:[`%s/32`]}},
-                                {`ipBlock`:{`cidr`:`::/0`,`except`:[`%s/128`]}}]}]"""
+                                {`ipBlock`:{`cidr`:`::/0`,`except`:[`%s/128`]}}]}]\
+                                """
                                         .formatted(b.ipv4(), b.ipv6())));
-        awaitTable(
-                probe -> {
-                    if (probe.to != a || probe.from == a || probe.from == cluster.node(1)) {
-                        return probe.to != d || probe.from != b;
-                    }
-                    return probe.from == c ? probe.port == 9090 : !probe.udp;
-                });
+        awaitTable(probe -> {
+            if (probe.to != a || probe.from == a || probe.from == cluster.node(1)) {
+                return probe.to != d || probe.from != b;
+            }
+            return probe.from == c ? probe.port == 9090 : !probe.udp;
+        });
     }
 
     @Test
@@ -207,17 +208,16 @@ final class PolicyEnforcerIT {
                 c);
         create(policy("deny", app("d") + ",`policyTypes`:[`Ingress`]"));
 
-        awaitTable(
-                probe -> {
-                    if (probe.to == cluster.node(1) || probe.from == probe.to) {
-                        return true;
-                    }
-                    if (probe.from == a) {
-                        return probe.to == c
-                                || (probe.to == cluster.outside() && !probe.address.contains(":"));
-                    }
-                    return probe.from == b ? probe.to == a && !probe.udp : probe.to != d;
-                });
+        awaitTable(probe -> {
+            if (probe.to == cluster.node(1) || probe.from == probe.to) {
+                return true;
+            }
+            if (probe.from == a) {
+                return probe.to == c
+                        || (probe.to == cluster.outside() && !probe.address.contains(":"));
+            }
+            return probe.from == b ? probe.to == a && !probe.udp : probe.to != d;
+        });
     }
 
     @Test
@@ -294,12 +294,11 @@ final class PolicyEnforcerIT {
         PeerGroup group = TrafficPolicy.of(policy).publishedGroups().getFirst();
         EndpointSlice stale = cluster.api().add(slice(group, "old", fresh.ipv4()));
         eventually()
-                .until(
-                        () ->
-                                cluster.node(1)
-                                        .namespace()
-                                        .run("nft", "list", "table", PolicyPlan.TABLE)
-                                        .contains(fresh.ipv4()));
+                .until(() ->
+                        cluster.node(1)
+                                .namespace()
+                                .run("nft", "list", "table", PolicyPlan.TABLE)
+                                .contains(fresh.ipv4()));
         var toOpenPod = new Probe(fresh, c, c.ipv4(), false, 8080);
         assertFalse(toOpenPod.succeeds(), "an unknown address is closed");
 
@@ -404,11 +403,8 @@ final class PolicyEnforcerIT {
     private static List<String> wrongCells(Predicate<Probe> allowed) throws Exception {
         var results = new LinkedHashMap<Probe, Future<Boolean>>();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            probes().forEach(
-                            probe ->
-                                    results.put(
-                                            probe,
-                                            threads.submit((Callable<Boolean>) probe::succeeds)));
+            probes().forEach(probe ->
+                    results.put(probe, threads.submit((Callable<Boolean>) probe::succeeds)));
         }
         var wrong = new ArrayList<String>();
         for (var result : results.entrySet()) {

@@ -110,7 +110,8 @@ final class PolicyPlanTest {
                                 app("web")
                                         + """
                                         ,`ingress`:[{`ports`:[{`port`:80,`endPort`:90},{`port`:85,`endPort`:95},{`port`:443},
-                                        {`protocol`:`SCTP`},{`protocol`:`UDP`,`port`:`web`}]}]"""));
+                                        {`protocol`:`SCTP`},{`protocol`:`UDP`,`port`:`web`}]}]\
+                                        """));
 
         assertTrue(script.contains("meta l4proto tcp th dport { 80-95, 443 } accept"), script);
         assertTrue(script.contains("meta l4proto sctp th dport { 0-65535 } accept"), script);
@@ -143,7 +144,8 @@ final class PolicyPlanTest {
                         app("web")
                                 + """
                                 ,`egress`:[{`to`:[{`podSelector`:{`matchLabels`:{`TEXT`:`TEXT }`}}},{`ipBlock`:{`cidr`:`TEXT }`}}],
-                                `ports`:[{`port`:`TEXT }`},{`protocol`:`TEXT }`,`port`:1}]}]""");
+                                `ports`:[{`port`:`TEXT }`},{`protocol`:`TEXT }`,`port`:1}]}]\
+                                """);
         var slices = List.of(slice(new PeerGroup.NamedPort("x", "TCP"), "TEXT", "TEXT }"));
 
         String script = Transaction.replace(PolicyPlan.TABLE, plan(slices, policy));
@@ -161,12 +163,10 @@ final class PolicyPlanTest {
                                 policy("huge", app("web") + ",`ingress`:[" + rules + "]"),
                                 policy("small", app("web") + ",`ingress`:[{}]"))
                         .stream()
-                        .flatMap(
-                                one ->
-                                        one instanceof Chain chain
-                                                        && chain.name().startsWith("policy-")
-                                                ? Stream.of(chain.rules())
-                                                : Stream.empty())
+                        .flatMap(one ->
+                                one instanceof Chain chain && chain.name().startsWith("policy-")
+                                        ? Stream.of(chain.rules())
+                                        : Stream.empty())
                         .toList();
 
         assertEquals(List.of(List.of(), List.of("accept")), chains);

@@ -33,7 +33,8 @@ final class TestPolicies {
                 """
                 {`metadata`:{`namespace`:`default`,`name`:`%1$s`,`uid`:`%1$s`,`labels`:{`app`:`%1$s`}},
                  `spec`:{`nodeName`:`%2$s`,`containers`:[{`name`:`c`,`ports`:[{`name`:`web`,`containerPort`:8080}]}]},
-                 `status`:{`podIPs`:[%3$s]}}"""
+                 `status`:{`podIPs`:[%3$s]}}\
+                """
                         .formatted(
                                 name,
                                 node,
@@ -49,7 +50,8 @@ final class TestPolicies {
                 """
                 {`metadata`:{`namespace`:`kube-system`,`name`:`%s`,`labels`:{`%s`:`%s`,`%s`:`%s`}},
                  `addressType`:`%s`,`ports`:%s,
-                 `endpoints`:[{`addresses`:[`%s`],`targetRef`:{`uid`:`%s`}}]}"""
+                 `endpoints`:[{`addresses`:[`%s`],`targetRef`:{`uid`:`%s`}}]}\
+                """
                         .formatted(
                                 PeerGroup.hash(group.id() + address),
                                 PeerGroup.MANAGED_BY_LABEL,

@@ -60,7 +60,8 @@ final class HealthCheckServersIT {
         assertTrue(
                 response.endsWith(
                         """
-                        {"service":{"namespace":"default","name":"web"},"localEndpoints":2,"serviceProxyHealthy":true}"""),
+                        {"service":{"namespace":"default","name":"web"},"localEndpoints":2,"serviceProxyHealthy":true}\
+                        """),
                 response);
 
         healthy.set(false);

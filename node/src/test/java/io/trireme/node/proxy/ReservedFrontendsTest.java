@@ -18,7 +18,8 @@ final class ReservedFrontendsTest {
                     EndpointSlice.class,
                     """
                     {`metadata`:{`annotations`:{`trireme.io/server-ports`:`192.0.2.1/2380,bad,x/1,192.0.2.1/x,2001:db8::10/6443`}},
-                     `ports`:[{`port`:6443}],`endpoints`:[{`addresses`:[`192.0.2.1`]}]}""");
+                     `ports`:[{`port`:6443}],`endpoints`:[{`addresses`:[`192.0.2.1`]}]}\
+                    """);
 
     @ParameterizedTest
     @CsvSource(

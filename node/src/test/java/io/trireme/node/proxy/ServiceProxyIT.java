@@ -406,11 +406,8 @@ final class ServiceProxyIT {
         var request = new FutureTask<>(() -> client.tcp("10.96.7.4", 80).server());
         Thread.ofPlatform().name("request").start(request);
         eventually()
-                .until(
-                        () ->
-                                node1.namespace()
-                                        .run("conntrack", "--dump")
-                                        .contains("dst=10.96.7.4 "));
+                .until(() ->
+                        node1.namespace().run("conntrack", "--dump").contains("dst=10.96.7.4 "));
         setEndpoints("hanging", ready(mute.ipv4(), "node3"), ready(near.ipv4(), "node1"));
 
         proxies.getFirst().proxy().avoidNodes(Set.of("node3"));
@@ -440,13 +437,12 @@ final class ServiceProxyIT {
         create(sticky("obsolete", "10.96.1.15", 60), ready("10.244.3.215", "node3"));
         var stop = new AtomicBoolean();
         var load =
-                new FutureTask<>(
-                        () -> {
-                            while (!stop.get()) {
-                                assertEquals("far", client.tcp("10.96.1.14", 80).server());
-                            }
-                            return true;
-                        });
+                new FutureTask<>(() -> {
+                    while (!stop.get()) {
+                        assertEquals("far", client.tcp("10.96.1.14", 80).server());
+                    }
+                    return true;
+                });
         Thread.ofPlatform().name("load").start(load);
         try {
             proxies.getFirst().proxy().close();
@@ -454,24 +450,18 @@ final class ServiceProxyIT {
                     .delete(api.resource(Service.class).require("default", "obsolete"));
             var rejections = new AtomicInteger();
             cluster.api()
-                    .intercept(
-                            call -> {
-                                if (call.pathAndQuery().contains("endpointslices")) {
-                                    rejections.incrementAndGet();
-                                    throw new IllegalStateException("the API server is away");
-                                }
-                            });
+                    .intercept(call -> {
+                        if (call.pathAndQuery().contains("endpointslices")) {
+                            rejections.incrementAndGet();
+                            throw new IllegalStateException("the API server is away");
+                        }
+                    });
             proxies.set(0, open(node1, NEVER));
             eventually()
-                    .until(
-                            () ->
-                                    rejections.get() >= 1
-                                            && proxies.getFirst()
-                                                            .context()
-                                                            .informers()
-                                                            .unsynced()
-                                                            .size()
-                                                    == 1);
+                    .until(() ->
+                            rejections.get() >= 1
+                                    && proxies.getFirst().context().informers().unsynced().size()
+                                            == 1);
             assertTrue(table(node1).contains("10.96.1.15"));
 
             cluster.api().clearInterceptors();

@@ -59,9 +59,8 @@ final class AddonController implements AutoCloseable {
             }
         }
         if (!closed) {
-            specs.forEach(
-                    (name, spec) ->
-                            workers.computeIfAbsent(name, _ -> start(name, spec)).offer(spec));
+            specs.forEach((name, spec) ->
+                    workers.computeIfAbsent(name, _ -> start(name, spec)).offer(spec));
         }
     }
 

@@ -46,11 +46,8 @@ record Causes(ObjectReader reader) {
                                 object.namespace(),
                                 first.getKey(),
                                 Set.of(first.getValue().asString("")))
-                        .filter(
-                                pod ->
-                                        pod.at("/metadata/labels")
-                                                .properties()
-                                                .containsAll(selector))
+                        .filter(pod ->
+                                pod.at("/metadata/labels").properties().containsAll(selector))
                         .flatMap(Causes::ofPod);
         return Health.findCondition(live, "ReplicaFailure", "True").or(ofPods::findFirst);
     }

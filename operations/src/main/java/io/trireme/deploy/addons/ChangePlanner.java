@@ -112,11 +112,9 @@ final class ChangePlanner {
                 && own.inventory().stream()
                         .noneMatch(one -> one.digest().equals(manifest.digest()))) {
             Kind.of(manifest)
-                    .forEach(
-                            one ->
-                                    defined.put(
-                                            one.name() + "." + one.version().group(),
-                                            one.namespaced()));
+                    .forEach(one ->
+                            defined.put(
+                                    one.name() + "." + one.version().group(), one.namespaced()));
         }
         var address = client.locateInAnyVersion(manifest.apiVersion(), written, namespace);
         if (address.isEmpty() && !defined.containsKey(written.groupKind())) {

@@ -46,11 +46,10 @@ record Health(Phase phase, String message) {
             case "Job.batch" ->
                     findCondition(live, "Failed", "True")
                             .map(Health::failed)
-                            .orElseGet(
-                                    () ->
-                                            live.at("/spec/suspend").asBoolean(false)
-                                                    ? HEALTHY
-                                                    : requireCondition(live, "Complete"));
+                            .orElseGet(() ->
+                                    live.at("/spec/suspend").asBoolean(false)
+                                            ? HEALTHY
+                                            : requireCondition(live, "Complete"));
             case "CustomResourceDefinition.apiextensions.k8s.io" ->
                     findCondition(live, "NamesAccepted", "False")
                             .map(Health::failed)

@@ -109,7 +109,8 @@ public record IngressAddon(Optional<AddressPool> pool, ObjectReader reader) {
                     the ingress needs a floating address, and the cluster has no load-balancer-pool. \
                     Give it an unused address of the nodes' subnet, and run this command again:
                       trireme config set load-balancer-pool=%1$s-%1$s
-                    With MetalLB or a cloud's load balancer, pass --external-load-balancer instead."""
+                    With MetalLB or a cloud's load balancer, pass --external-load-balancer instead.\
+                    """
                             .formatted(address.orElse("ADDRESS")));
         }
         if (address.isEmpty()) {
@@ -125,16 +126,13 @@ public record IngressAddon(Optional<AddressPool> pool, ObjectReader reader) {
         }
         Optional<String> holder =
                 reader.stream(new GroupResource("", "services"), "")
-                        .filter(
-                                one ->
-                                        hasAddress(one, address.get())
-                                                && !new Ownership(NAME).owns(one))
+                        .filter(one ->
+                                hasAddress(one, address.get()) && !new Ownership(NAME).owns(one))
                         .map(one -> one.path("metadata"))
-                        .map(
-                                one ->
-                                        one.path("namespace").asString()
-                                                + "/"
-                                                + one.path("name").asString())
+                        .map(one ->
+                                one.path("namespace").asString()
+                                        + "/"
+                                        + one.path("name").asString())
                         .findFirst();
         if (holder.isPresent()) {
             throw new RejectedException(
@@ -200,12 +198,8 @@ public record IngressAddon(Optional<AddressPool> pool, ObjectReader reader) {
     private Optional<String> findOtherDefaultClass() {
         return reader.stream(new GroupResource("networking.k8s.io", "ingressclasses"), "")
                 .map(one -> one.path("metadata"))
-                .filter(
-                        one ->
-                                one.path("annotations")
-                                        .path(DEFAULT_CLASS)
-                                        .asString("")
-                                        .equals("true"))
+                .filter(one ->
+                        one.path("annotations").path(DEFAULT_CLASS).asString("").equals("true"))
                 .map(one -> one.path("name").asString(""))
                 .filter(name -> !name.equals("traefik"))
                 .findFirst();

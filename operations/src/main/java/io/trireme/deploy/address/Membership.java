@@ -48,13 +48,12 @@ public final class Membership {
             log.atDebug().setCause(e).log("using the members of the configuration");
         }
         return config.members().entrySet().stream()
-                .map(
-                        member ->
-                                new Members.Member(
-                                        member.getKey(),
-                                        member.getValue().toString(),
-                                        Optional.empty(),
-                                        false))
+                .map(member ->
+                        new Members.Member(
+                                member.getKey(),
+                                member.getValue().toString(),
+                                Optional.empty(),
+                                false))
                 .toList();
     }
 
@@ -94,12 +93,9 @@ public final class Membership {
         return () -> {
             var servers = new TreeMap<>(Map.of(own.name(), own));
             reportedPeers(config, own, timeout)
-                    .forEach(
-                            (name, peer) ->
-                                    servers.putIfAbsent(
-                                            name,
-                                            Server.at(
-                                                    name, new HostPort(peer.host(), port), admin)));
+                    .forEach((name, peer) ->
+                            servers.putIfAbsent(
+                                    name, Server.at(name, new HostPort(peer.host(), port), admin)));
             return List.copyOf(servers.values());
         };
     }

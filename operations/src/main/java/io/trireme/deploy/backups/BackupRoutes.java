@@ -82,12 +82,11 @@ public record BackupRoutes(ServerConfig config, Store store, ScheduledBackups sc
         return switch (request.method() + " " + request.path()) {
             case "GET " + BACKUPS -> JsonRoute.reply(() -> BackupInventory.read(config));
             case "GET " + SCHEDULE ->
-                    JsonRoute.reply(
-                            () ->
-                                    new Schedule(
-                                            scheduled.isScheduled(),
-                                            scheduled.isFailing(),
-                                            scheduled.findLast()));
+                    JsonRoute.reply(() ->
+                            new Schedule(
+                                    scheduled.isScheduled(),
+                                    scheduled.isFailing(),
+                                    scheduled.findLast()));
             case "POST " + PLAN -> JsonRoute.reply(this::preview);
             case "POST " + DOWNLOAD ->
                     JsonStream.reply(stream -> BackupTransfer.send(config, store, stream));

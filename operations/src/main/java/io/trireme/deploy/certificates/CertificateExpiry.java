@@ -62,12 +62,7 @@ final class CertificateExpiry implements MetricSource {
                 METRIC,
                 "Expiry time of a certificate that this server loaded from a file.",
                 "gauge");
-        expiries.forEach(
-                (file, end) ->
-                        text.sample(
-                                METRIC,
-                                List.of("file"),
-                                List.of(file),
-                                (double) end.getEpochSecond()));
+        expiries.forEach((file, end) ->
+                text.sample(METRIC, List.of("file"), List.of(file), (double) end.getEpochSecond()));
     }
 }

@@ -175,10 +175,9 @@ public final class ClusterCheck {
                 agent.kubelet()
                         .policy()
                         .manifestDirectory()
-                        .orElseThrow(
-                                () ->
-                                        new RejectedException(
-                                                "this worker runs no static pods; run this command on a server"));
+                        .orElseThrow(() ->
+                                new RejectedException(
+                                        "this worker runs no static pods; run this command on a server"));
         progress.accept(
                 "A worker can run only some checks. For all, run on a server: trireme check --node "
                         + agent.nodeName());
@@ -248,12 +247,11 @@ public final class ClusterCheck {
                                         .probe(pods, ready);
                         working.stream()
                                 .filter(node -> results.containsKey(node.name()))
-                                .forEach(
-                                        node ->
-                                                node.findings()
-                                                        .add(
-                                                                Check.SERVER_TO_POD,
-                                                                results.get(node.name())));
+                                .forEach(node ->
+                                        node.findings()
+                                                .add(
+                                                        Check.SERVER_TO_POD,
+                                                        results.get(node.name())));
                     }
                 });
     }
@@ -271,12 +269,11 @@ public final class ClusterCheck {
             var links =
                     IntStream.range(0, ring.size())
                             .filter(i -> results.get(i).containsKey(check))
-                            .mapToObj(
-                                    i ->
-                                            new Link(
-                                                    ring.get(i).name(),
-                                                    next(ring, i).name(),
-                                                    results.get(i).get(check)))
+                            .mapToObj(i ->
+                                    new Link(
+                                            ring.get(i).name(),
+                                            next(ring, i).name(),
+                                            results.get(i).get(check)))
                             .toList();
             Map<String, Optional<String>> byNode = Link.byNode(links);
             ring.stream()

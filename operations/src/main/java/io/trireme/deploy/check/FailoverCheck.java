@@ -50,10 +50,9 @@ public final class FailoverCheck {
     public List<StrandedPod> strandedPods() throws InterruptedException {
         var declarations = new TreeMap<String, FenceDeclaration>();
         list(Lease.class, LEASES)
-                .forEach(
-                        lease ->
-                                declarations.put(
-                                        lease.getMetadata().getName(), FenceDeclaration.of(lease)));
+                .forEach(lease ->
+                        declarations.put(
+                                lease.getMetadata().getName(), FenceDeclaration.of(lease)));
         declarations.values().removeIf(declaration -> declaration.pods().isEmpty());
         if (declarations.isEmpty()) {
             return List.of();
@@ -66,11 +65,8 @@ public final class FailoverCheck {
             for (Pod pod : cluster.podsOnNode().apply(node)) {
                 if (entry.getValue().pods().contains(pod.getMetadata().getUid())) {
                     FailoverObstacles.find(pod, entry.getValue(), cluster)
-                            .ifPresent(
-                                    reason ->
-                                            stranded.add(
-                                                    new StrandedPod(
-                                                            ObjectKey.of(pod), node, reason)));
+                            .ifPresent(reason ->
+                                    stranded.add(new StrandedPod(ObjectKey.of(pod), node, reason)));
                 }
             }
         }

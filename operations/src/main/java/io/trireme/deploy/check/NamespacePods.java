@@ -177,11 +177,10 @@ final class NamespacePods implements CheckPods {
 
     static Optional<String> findLastFailure(List<Event> warnings) {
         return warnings.stream()
-                .filter(
-                        event ->
-                                event.getMessage() != null
-                                        && String.valueOf(event.getReason())
-                                                .matches("Failed.*|ProvisioningFailed|Fenced"))
+                .filter(event ->
+                        event.getMessage() != null
+                                && String.valueOf(event.getReason())
+                                        .matches("Failed.*|ProvisioningFailed|Fenced"))
                 .max(
                         Comparator.comparing(
                                 Event::getLastTimestamp,

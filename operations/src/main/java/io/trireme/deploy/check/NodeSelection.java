@@ -73,11 +73,8 @@ record NodeSelection(List<Node> checked, Optional<Node> peer) {
         return nodes.stream()
                 .filter(node -> node.getMetadata().getName().equals(name))
                 .findAny()
-                .orElseThrow(
-                        () ->
-                                new RejectedException(
-                                        "the cluster has no node \""
-                                                + name
-                                                + "\" that runs containers"));
+                .orElseThrow(() ->
+                        new RejectedException(
+                                "the cluster has no node \"" + name + "\" that runs containers"));
     }
 }

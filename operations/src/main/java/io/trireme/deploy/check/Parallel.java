@@ -33,16 +33,15 @@ final class Parallel {
         var calls = new ArrayList<Callable<Void>>();
         for (int i = 0; i < count; i++) {
             int index = i;
-            calls.add(
-                    () -> {
-                        slots.acquire();
-                        try {
-                            task.run(index);
-                            return null;
-                        } finally {
-                            slots.release();
-                        }
-                    });
+            calls.add(() -> {
+                slots.acquire();
+                try {
+                    task.run(index);
+                    return null;
+                } finally {
+                    slots.release();
+                }
+            });
         }
         try (var threads =
                 Executors.newThreadPerTaskExecutor(

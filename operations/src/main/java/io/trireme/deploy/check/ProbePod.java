@@ -58,10 +58,9 @@ final class ProbePod {
 
     static boolean hasSandbox(Pod pod) {
         return pod.getStatus().getConditions().stream()
-                .anyMatch(
-                        condition ->
-                                "PodReadyToStartContainers".equals(condition.getType())
-                                        && "True".equals(condition.getStatus()));
+                .anyMatch(condition ->
+                        "PodReadyToStartContainers".equals(condition.getType())
+                                && "True".equals(condition.getStatus()));
     }
 
     /** The failure that a pod's status shows. */

@@ -84,14 +84,12 @@ final class StorageClassCheck {
                                 ListOptions.ALL,
                                 volume ->
                                         Optional.of(volume.getMetadata().getName())
-                                                .filter(
-                                                        _ ->
-                                                                storageClass.equals(
-                                                                                volume.getSpec()
-                                                                                        .getStorageClassName())
-                                                                        && volume.getSpec()
-                                                                                        .getClaimRef()
-                                                                                == null));
+                                                .filter(_ ->
+                                                        storageClass.equals(
+                                                                        volume.getSpec()
+                                                                                .getStorageClassName())
+                                                                && volume.getSpec().getClaimRef()
+                                                                        == null));
         if (!unclaimed.isEmpty()) {
             throw new RejectedException(
                     "the check could take and then release the unclaimed volume %s; reserve it with a claimRef first"

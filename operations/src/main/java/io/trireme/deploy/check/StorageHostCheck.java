@@ -87,14 +87,13 @@ record StorageHostCheck(NamespacePods pods, StorageEngine engine) {
         List<Finding> findings =
                 LINE.matcher(output)
                         .results()
-                        .map(
-                                line ->
-                                        new Finding(
-                                                node,
-                                                line.group(1),
-                                                StorageReport.Result.valueOf(line.group(2)),
-                                                line.group(3),
-                                                line.group(4)))
+                        .map(line ->
+                                new Finding(
+                                        node,
+                                        line.group(1),
+                                        StorageReport.Result.valueOf(line.group(2)),
+                                        line.group(3),
+                                        line.group(4)))
                         .toList();
         if (findings.isEmpty()) {
             throw new IOException("the probe printed no result");

@@ -181,10 +181,9 @@ public final class JoinRoutes {
                 .ifPresent(file -> shared.put(AdmissionSettings.FILE, file.toString()));
         // The files of cluster settings travel with those.
         shared.entrySet()
-                .removeIf(
-                        one ->
-                                ConfigKeys.namesFile(one.getKey())
-                                        && SettingsCopy.owns(config, Path.of(one.getValue())));
+                .removeIf(one ->
+                        ConfigKeys.namesFile(one.getKey())
+                                && SettingsCopy.owns(config, Path.of(one.getValue())));
         log.atInfo()
                 .addKeyValue("server", machine.name())
                 .addKeyValue("address", machine.address())
@@ -216,16 +215,13 @@ public final class JoinRoutes {
                                         ClusterTokens.NAMESPACE,
                                         ClusterTokens.secretName(
                                                 user.name().substring(TOKEN_USER.length())))
-                                .map(
-                                        secret ->
-                                                proof.ofServerToken(
-                                                        secret.path("metadata")
-                                                                .path("uid")
-                                                                .asString(""),
-                                                        ClusterTokens.decode(
-                                                                secret.path("data")
-                                                                        .path("expiration")
-                                                                        .asString(""))))
+                                .map(secret ->
+                                        proof.ofServerToken(
+                                                secret.path("metadata").path("uid").asString(""),
+                                                ClusterTokens.decode(
+                                                        secret.path("data")
+                                                                .path("expiration")
+                                                                .asString(""))))
                                 .filter(expected -> JoinProof.matches(expected, presented))
                                 .isPresent();
         if (!valid) {

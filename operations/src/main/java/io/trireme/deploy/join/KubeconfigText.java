@@ -58,14 +58,14 @@ public final class KubeconfigText {
 
     private String cluster(String entry) {
         return """
-                apiVersion: v1
-                kind: Config
-                clusters:
-                - name: %s
-                  cluster:
-                    server: %s
-                    certificate-authority-data: %s
-                """
+        apiVersion: v1
+        kind: Config
+        clusters:
+        - name: %s
+          cluster:
+            server: %s
+            certificate-authority-data: %s
+        """
                 .formatted(quoted(entry), quoted(server), ca);
     }
 

@@ -54,11 +54,9 @@ final class MemberSteps {
                 member,
                 () ->
                         Optional.of(members.promote(member.name()))
-                                .filter(
-                                        outcome ->
-                                                !isRefused(
-                                                        outcome,
-                                                        MembershipOutcome.Refusal.NOT_A_LEARNER)));
+                                .filter(outcome ->
+                                        !isRefused(
+                                                outcome, MembershipOutcome.Refusal.NOT_A_LEARNER)));
     }
 
     Map<String, String> remove(JoinApi.Member member) throws InterruptedException {
@@ -73,25 +71,22 @@ final class MemberSteps {
                     return namesake
                             ? Optional.empty()
                             : Optional.of(members.remove(member.name()))
-                                    .filter(
-                                            outcome ->
-                                                    !isRefused(
-                                                            outcome,
-                                                            MembershipOutcome.Refusal
-                                                                    .NO_SUCH_MEMBER));
+                                    .filter(outcome ->
+                                            !isRefused(
+                                                    outcome,
+                                                    MembershipOutcome.Refusal.NO_SUCH_MEMBER));
                 });
     }
 
     private Optional<Members.Member> find(JoinApi.Member member) {
         return members.all().stream()
-                .filter(
-                        one ->
-                                one.id().equals(member.name())
-                                        && HostPort.parse(one.address())
-                                                .map(HostPort::socketAddress)
-                                                .equals(
-                                                        HostPort.parse(member.address())
-                                                                .map(HostPort::socketAddress)))
+                .filter(one ->
+                        one.id().equals(member.name())
+                                && HostPort.parse(one.address())
+                                        .map(HostPort::socketAddress)
+                                        .equals(
+                                                HostPort.parse(member.address())
+                                                        .map(HostPort::socketAddress)))
                 .findAny();
     }
 

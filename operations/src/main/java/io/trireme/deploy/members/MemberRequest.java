@@ -41,23 +41,13 @@ public record MemberRequest(Verb action, String name, String peer) {
                                             Optional.empty(),
                                             action == Verb.ADD_LEARNER));
                     case PROMOTE ->
-                            named.map(
-                                    old ->
-                                            new StoreMember(
-                                                    name,
-                                                    old.id(),
-                                                    old.peer(),
-                                                    old.clientUrl(),
-                                                    false));
+                            named.map(old ->
+                                    new StoreMember(
+                                            name, old.id(), old.peer(), old.clientUrl(), false));
                     case UPDATE ->
-                            named.map(
-                                    old ->
-                                            new StoreMember(
-                                                    name,
-                                                    old.id(),
-                                                    peer,
-                                                    old.clientUrl(),
-                                                    old.learner()));
+                            named.map(old ->
+                                    new StoreMember(
+                                            name, old.id(), peer, old.clientUrl(), old.learner()));
                     case REMOVE -> Stream.empty();
                 };
         return Stream.concat(members.stream().filter(one -> !one.name().equals(name)), changed)

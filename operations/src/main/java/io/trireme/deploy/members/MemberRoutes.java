@@ -80,17 +80,12 @@ public record MemberRoutes(ServerConfig config, Store store) {
             case PROMOTE, REMOVE -> change;
             case ADD_LEARNER, ADD_VOTER, UPDATE ->
                     HostPort.parse(change.peer())
-                            .map(
-                                    peer ->
-                                            new MemberRequest(
-                                                    change.action(),
-                                                    change.name(),
-                                                    peer.toString()))
-                            .orElseThrow(
-                                    () ->
-                                            new ApiStatusException(
-                                                    ApiStatus.badRequest(
-                                                            "peer must be HOST:PORT")));
+                            .map(peer ->
+                                    new MemberRequest(
+                                            change.action(), change.name(), peer.toString()))
+                            .orElseThrow(() ->
+                                    new ApiStatusException(
+                                            ApiStatus.badRequest("peer must be HOST:PORT")));
         };
     }
 
@@ -137,11 +132,10 @@ public record MemberRoutes(ServerConfig config, Store store) {
     private StoreMember describe(Members.Member member) {
         Optional<String> url =
                 member.clientUrl()
-                        .or(
-                                () ->
-                                        config.etcd()
-                                                .map(etcd -> etcd.members().get(member.id()))
-                                                .map(address -> "https://" + address));
+                        .or(() ->
+                                config.etcd()
+                                        .map(etcd -> etcd.members().get(member.id()))
+                                        .map(address -> "https://" + address));
         return StoreMember.of(
                 new Members.Member(member.id(), member.address(), url, member.learner()),
                 EtcdIds.ofMember(config.clusterId(), member.id()));

@@ -152,10 +152,8 @@ public final class Operations implements TaskSource {
         return kinds.stream()
                 .filter(kind -> kind.name().equals(request.kind()))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new RejectedException(
-                                        "this build has no operation " + request.kind()));
+                .orElseThrow(() ->
+                        new RejectedException("this build has no operation " + request.kind()));
     }
 
     private static void requireIdle(Optional<Operation> last) {
@@ -204,13 +202,9 @@ public final class Operations implements TaskSource {
         Progress next = operation.transitions().claim();
         return update(before, next)
                 .filter(_ -> next.current().running())
-                .map(
-                        token ->
-                                new Claim(
-                                        operation.header().id(),
-                                        next.serial(),
-                                        token.value(),
-                                        task.get()));
+                .map(token ->
+                        new Claim(
+                                operation.header().id(), next.serial(), token.value(), task.get()));
     }
 
     @Override
@@ -243,11 +237,10 @@ public final class Operations implements TaskSource {
         Version before = stored.read(Consistency.LINEARIZABLE);
         before.operation()
                 .filter(one -> !one.progress().current().running() && !one.progress().paused())
-                .filter(
-                        one ->
-                                one.findTask()
-                                        .filter(task -> task.runsAt(Task.Place.HOST, machine))
-                                        .isPresent())
+                .filter(one ->
+                        one.findTask()
+                                .filter(task -> task.runsAt(Task.Place.HOST, machine))
+                                .isPresent())
                 .map(one -> one.transitions().fail(refusal(one.findTask().orElseThrow(), reason)))
                 .ifPresent(next -> update(before, next));
     }

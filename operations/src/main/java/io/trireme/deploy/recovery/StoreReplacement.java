@@ -118,11 +118,10 @@ public record StoreReplacement(ServerConfig recovered) {
 
     private static List<Path> identityFirst(Path directory) throws IOException {
         try (var files = Files.list(directory)) {
-            return files.filter(
-                            file ->
-                                    !DamagedData.isCopy(file)
-                                            && !file.endsWith(WORK)
-                                            && !file.endsWith("lost+found"))
+            return files.filter(file ->
+                            !DamagedData.isCopy(file)
+                                    && !file.endsWith(WORK)
+                                    && !file.endsWith("lost+found"))
                     .sorted(Comparator.comparing(file -> !file.endsWith(IDENTITY)))
                     .toList();
         }

@@ -50,17 +50,12 @@ public record Survivors(
             var calls =
                     members.stream()
                             .map(Members.Member::id)
-                            .map(
-                                    name ->
-                                            CompletableFuture.runAsync(
-                                                    () ->
-                                                            peers.findLogEnd(name)
-                                                                    .ifPresent(
-                                                                            end ->
-                                                                                    logs.put(
-                                                                                            name,
-                                                                                            end)),
-                                                    threads))
+                            .map(name ->
+                                    CompletableFuture.runAsync(
+                                            () ->
+                                                    peers.findLogEnd(name)
+                                                            .ifPresent(end -> logs.put(name, end)),
+                                            threads))
                             .toList();
             ClusterStatus status = reader.read();
             calls.forEach(CompletableFuture::join);

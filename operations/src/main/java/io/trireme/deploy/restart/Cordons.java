@@ -62,12 +62,9 @@ record Cordons(Supplier<ApiClient> admin) {
         Optional<Node> node =
                 api.resource(Node.class)
                         .find("", attempt.machine())
-                        .filter(
-                                one ->
-                                        operation.equals(
-                                                one.getMetadata()
-                                                        .getAnnotations()
-                                                        .get(ANNOTATION)));
+                        .filter(one ->
+                                operation.equals(
+                                        one.getMetadata().getAnnotations().get(ANNOTATION)));
         if (node.isPresent()) {
             patch(api, node.get(), Optional.empty());
         }

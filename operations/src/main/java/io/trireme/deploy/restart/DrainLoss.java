@@ -51,15 +51,10 @@ public enum DrainLoss {
     static List<Victim> victims(List<DrainLoss> forbidden, List<Pod> evicted) {
         return evicted.stream()
                 .filter(pod -> pod.getMetadata().getDeletionTimestamp() == null)
-                .flatMap(
-                        pod ->
-                                forbidden.stream()
-                                        .filter(loss -> loss.affects(pod))
-                                        .map(
-                                                loss ->
-                                                        new Victim(
-                                                                loss,
-                                                                ObjectKey.of(pod).toString())))
+                .flatMap(pod ->
+                        forbidden.stream()
+                                .filter(loss -> loss.affects(pod))
+                                .map(loss -> new Victim(loss, ObjectKey.of(pod).toString())))
                 .toList();
     }
 

@@ -141,11 +141,10 @@ public record RestartKind(boolean local, Supplier<ApiClient> admin) implements O
     private static void require(String name, Scope scope, boolean reboot, ClusterState cluster) {
         Machine machine =
                 cluster.findMachine(name)
-                        .orElseThrow(
-                                () ->
-                                        new RejectedException(
-                                                "no server or real node is named \"%s\"; see `trireme status` and `kubectl get nodes`"
-                                                        .formatted(name)));
+                        .orElseThrow(() ->
+                                new RejectedException(
+                                        "no server or real node is named \"%s\"; see `trireme status` and `kubectl get nodes`"
+                                                .formatted(name)));
         if (!isIn(scope, reboot, machine)) {
             throw new RejectedException(
                     name

@@ -181,14 +181,11 @@ public final class CaRotation implements StatusSource, OperationKind, OperationL
             return Optional.empty();
         }
         return store.findPending(bundle.signerPem())
-                .or(
-                        () ->
-                                bundle.findCreation()
-                                        .filter(_ -> bundle.awaitsFinish())
-                                        .map(
-                                                created ->
-                                                        new RotationStore.Pending(
-                                                                bundle.signerPem(), created)));
+                .or(() ->
+                        bundle.findCreation()
+                                .filter(_ -> bundle.awaitsFinish())
+                                .map(created ->
+                                        new RotationStore.Pending(bundle.signerPem(), created)));
     }
 
     /** Records a client certificate if it is old. It does not block. */
@@ -206,20 +203,18 @@ public final class CaRotation implements StatusSource, OperationKind, OperationL
     private RotationReport report() {
         store.catchUp();
         return findPending()
-                .map(
-                        pending -> {
-                            var seen = users.ofCluster(pending.signer());
-                            List<String> pods =
-                                    new Followers(parts.objects())
-                                            .podsStartedBefore(pending.since());
-                            return new RotationReport(
-                                    Optional.of(pending.since()),
-                                    seen.uses(),
-                                    seen.truncated(),
-                                    oldNodes(),
-                                    pods.stream().limit(PODS_MAX).toList(),
-                                    pods.size());
-                        })
+                .map(pending -> {
+                    var seen = users.ofCluster(pending.signer());
+                    List<String> pods =
+                            new Followers(parts.objects()).podsStartedBefore(pending.since());
+                    return new RotationReport(
+                            Optional.of(pending.since()),
+                            seen.uses(),
+                            seen.truncated(),
+                            oldNodes(),
+                            pods.stream().limit(PODS_MAX).toList(),
+                            pods.size());
+                })
                 .orElse(RotationReport.NONE);
     }
 
@@ -238,16 +233,14 @@ public final class CaRotation implements StatusSource, OperationKind, OperationL
         }
         Stream<Problem> unfinished =
                 findPending().stream()
-                        .map(
-                                one ->
-                                        "the old CAs are still trusted since the rotation of "
-                                                + one.since())
-                        .map(
-                                text ->
-                                        Problem.warning(
-                                                "ca-rotation-unfinished",
-                                                text,
-                                                "trireme certificates rotate-ca finish"));
+                        .map(one ->
+                                "the old CAs are still trusted since the rotation of "
+                                        + one.since())
+                        .map(text ->
+                                Problem.warning(
+                                        "ca-rotation-unfinished",
+                                        text,
+                                        "trireme certificates rotate-ca finish"));
         return Stream.concat(findDifference(servers).filter(_ -> observed).stream(), unfinished)
                 .toList();
     }
@@ -256,9 +249,8 @@ public final class CaRotation implements StatusSource, OperationKind, OperationL
     static Optional<Problem> findDifference(ServerReports servers) {
         var groups = new LinkedHashMap<String, String>();
         var digests = servers.read("/certificates/trust", String.class);
-        digests.forEach(
-                (server, digest) ->
-                        groups.merge(digest, server, (first, next) -> first + ", " + next));
+        digests.forEach((server, digest) ->
+                groups.merge(digest, server, (first, next) -> first + ", " + next));
         if (groups.size() < 2) {
             return Optional.empty();
         }

@@ -125,15 +125,12 @@ public record CredentialRoute(Path pkiDir, LoadedKeys keys, InstantSource clock)
         // The handshake proves only that the caller has the certificate's key.
         X509Certificate old =
                 request.clientCertificate()
-                        .filter(
-                                one ->
-                                        hasOldCertificate(request)
-                                                && ClusterTrust.isSignedBy(
-                                                        one, keys.bundle().cas()))
-                        .orElseThrow(
-                                () ->
-                                        new RejectedException(
-                                                "only a certificate that the old CA itself has signed is replaced, and only until the rotation is finished"));
+                        .filter(one ->
+                                hasOldCertificate(request)
+                                        && ClusterTrust.isSignedBy(one, keys.bundle().cas()))
+                        .orElseThrow(() ->
+                                new RejectedException(
+                                        "only a certificate that the old CA itself has signed is replaced, and only until the rotation is finished"));
         String certificate = UserCertificate.reissue(pkiDir, old, key, clock.instant());
         log.atInfo()
                 .addKeyValue("user", user.name())

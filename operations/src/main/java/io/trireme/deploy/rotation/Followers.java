@@ -33,17 +33,16 @@ record Followers(ObjectReader objects) {
 
     private List<NodeState> nodes() {
         return objects.stream(NODES, "")
-                .map(
-                        node ->
-                                new NodeState(
-                                        node.at("/metadata/name").asString(""),
-                                        Conditions.isReady(node),
-                                        node.at("/status/nodeInfo/kubeletVersion")
-                                                .asString("")
-                                                .endsWith(AGENT_VERSION),
-                                        node.at("/metadata/annotations")
-                                                .path(ClusterTrust.ANNOTATION)
-                                                .asString("")))
+                .map(node ->
+                        new NodeState(
+                                node.at("/metadata/name").asString(""),
+                                Conditions.isReady(node),
+                                node.at("/status/nodeInfo/kubeletVersion")
+                                        .asString("")
+                                        .endsWith(AGENT_VERSION),
+                                node.at("/metadata/annotations")
+                                        .path(ClusterTrust.ANNOTATION)
+                                        .asString("")))
                 .toList();
     }
 
@@ -63,11 +62,10 @@ record Followers(ObjectReader objects) {
                         .collect(Collectors.toSet());
         return nodes().stream()
                 .filter(node -> !node.trust().equals(digest))
-                .filter(
-                        node ->
-                                node.agent()
-                                        || !node.ready()
-                                        || recent.contains("system:node:" + node.name()))
+                .filter(node ->
+                        node.agent()
+                                || !node.ready()
+                                || recent.contains("system:node:" + node.name()))
                 .map(node -> new RotationReport.OldNode(node.name(), node.ready()))
                 .toList();
     }
@@ -75,22 +73,19 @@ record Followers(ObjectReader objects) {
     List<String> podsStartedBefore(Instant time) {
         return objects.stream(PODS, "")
                 .filter(pod -> runsSince(pod, time))
-                .map(
-                        pod ->
-                                pod.at("/metadata/namespace").asString("")
-                                        + "/"
-                                        + pod.at("/metadata/name").asString(""))
+                .map(pod ->
+                        pod.at("/metadata/namespace").asString("")
+                                + "/"
+                                + pod.at("/metadata/name").asString(""))
                 .toList();
     }
 
     private static boolean runsSince(JsonNode pod, Instant time) {
         return Stream.of("/status/initContainerStatuses", "/status/containerStatuses")
                 .flatMap(path -> pod.at(path).valueStream())
-                .flatMap(
-                        container ->
-                                Timestamps.parse(
-                                        container.at("/state/running/startedAt").asString(""))
-                                        .stream())
+                .flatMap(container ->
+                        Timestamps.parse(container.at("/state/running/startedAt").asString(""))
+                                .stream())
                 .anyMatch(time::isAfter);
     }
 }

@@ -94,9 +94,8 @@ final class MissedRotation {
     private void reply(String server, String signer) throws IOException {
         Optional<KeyRequest> open =
                 store.findKeyRequest(server)
-                        .filter(
-                                request ->
-                                        store.findKeyReply(server, request.publicKey()).isEmpty());
+                        .filter(request ->
+                                store.findKeyReply(server, request.publicKey()).isEmpty());
         if (open.isPresent() && isBehind(open.get())) {
             String publicKey = open.get().publicKey();
             byte[] keys = JsonMapper.shared().writeValueAsBytes(files.read());

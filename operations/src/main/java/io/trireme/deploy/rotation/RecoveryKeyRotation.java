@@ -83,11 +83,9 @@ public final class RecoveryKeyRotation
             retiredInUse =
                     RecoveryKeys.findCurrent(pkiDir)
                             .map(RecoveryKey::id)
-                            .filter(
-                                    id ->
-                                            store.isRetired(id)
-                                                    || Files.exists(
-                                                            RecoveryKeys.retiredFile(pkiDir, id)));
+                            .filter(id ->
+                                    store.isRetired(id)
+                                            || Files.exists(RecoveryKeys.retiredFile(pkiDir, id)));
             retiredInUse.filter(id -> !store.isRetired(id)).ifPresent(store::putRetired);
         }
     }
@@ -95,13 +93,12 @@ public final class RecoveryKeyRotation
     @Override
     public List<Problem> problems(ServerReports servers) {
         return retiredInUse.stream()
-                .map(
-                        id ->
-                                Problem.warning(
-                                        "recovery-key-retired",
-                                        "a restore brought back the recovery key %s, which had been replaced and may have leaked"
-                                                .formatted(id),
-                                        "trireme secrets rotate-recovery-key"))
+                .map(id ->
+                        Problem.warning(
+                                "recovery-key-retired",
+                                "a restore brought back the recovery key %s, which had been replaced and may have leaked"
+                                        .formatted(id),
+                                "trireme secrets rotate-recovery-key"))
                 .toList();
     }
 

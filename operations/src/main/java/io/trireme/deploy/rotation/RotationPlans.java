@@ -93,25 +93,20 @@ public final class RotationPlans {
         steps.add(
                 Step.of("create new CAs and a new service account key", inCluster(GENERATE))
                         .undoneBy(inCluster(PUBLISH)));
-        forEachServer(
-                name ->
-                        Step.of(
-                                        "trust the old and the new keys on " + name,
-                                        onServer(name, TRUST_BOTH))
-                                .undoneBy(onServer(name, TRUST_OLD)));
+        forEachServer(name ->
+                Step.of("trust the old and the new keys on " + name, onServer(name, TRUST_BOTH))
+                        .undoneBy(onServer(name, TRUST_OLD)));
         if (archive) {
             steps.add(Step.of("copy the new keys to the off-site archive", inCluster(ARCHIVE)));
         }
         steps.add(
                 Step.of("publish both CAs to the pods", inCluster(PUBLISH))
                         .undoneBy(inCluster(AWAIT_NODES)));
-        forEachServer(
-                name ->
-                        Step.of(
-                                        "sign with the new keys, and reissue the certificates of "
-                                                + name,
-                                        onServer(name, SIGN_NEW))
-                                .undoneBy(onServer(name, SIGN_OLD)));
+        forEachServer(name ->
+                Step.of(
+                                "sign with the new keys, and reissue the certificates of " + name,
+                                onServer(name, SIGN_NEW))
+                        .undoneBy(onServer(name, SIGN_OLD)));
         forEachServer(name -> Step.of("renew the admin kubeconfig of " + name, kubeconfig(name)));
         steps.add(
                 Step.of(
@@ -129,11 +124,10 @@ public final class RotationPlans {
 
     private Plan finish(String signers) {
         forEachServer(RotationPlans::checkRunner);
-        forEachServer(
-                name ->
-                        Step.of(
-                                "check that " + name + " uses the new keys",
-                                Task.of(Task.Place.SERVER, name, CHECK, Map.of(SIGNERS, signers))));
+        forEachServer(name ->
+                Step.of(
+                        "check that " + name + " uses the new keys",
+                        Task.of(Task.Place.SERVER, name, CHECK, Map.of(SIGNERS, signers))));
         steps.add(
                 Step.of(
                                 "reissue the tokens in Secrets, and revoke old join tokens",
@@ -142,11 +136,10 @@ public final class RotationPlans {
         forEachServer(name -> Step.of("drop the old keys on " + name, onServer(name, DROP)));
         steps.add(Step.of("publish only the new CA to the pods", inCluster(PUBLISH)));
         forEachServer(name -> Step.of("renew the admin kubeconfig of " + name, kubeconfig(name)));
-        forEachServer(
-                name ->
-                        Step.of(
-                                "restart " + name + ", which closes its open connections",
-                                Restarts.ofServer(name)));
+        forEachServer(name ->
+                Step.of(
+                        "restart " + name + ", which closes its open connections",
+                        Restarts.ofServer(name)));
         steps.add(Step.of("wait for the nodes to drop the old CA", inCluster(AWAIT_NODES)));
         steps.add(Step.of("delete the rotation's records", inCluster(FORGET)));
         return new Plan(
@@ -161,21 +154,17 @@ public final class RotationPlans {
 
     /** There is no undo, because the old key may have leaked. */
     private Plan replaceRecoveryKey(boolean archive) {
-        forEachServer(
-                name ->
-                        Step.of(
-                                "check that " + name + " can take a new key",
-                                onServer(name, RECOVERY_PREPARE)));
+        forEachServer(name ->
+                Step.of(
+                        "check that " + name + " can take a new key",
+                        onServer(name, RECOVERY_PREPARE)));
         if (archive) {
             steps.add(Step.of("check that the off-site archive takes uploads", inCluster(ARCHIVE)));
         }
         steps.add(Step.of("create a new recovery key", inCluster(RECOVERY_GENERATE)));
-        forEachServer(
-                name ->
-                        Step.of(
-                                        "replace the recovery key of " + name,
-                                        onServer(name, RECOVERY_REPLACE))
-                                .withoutReturn());
+        forEachServer(name ->
+                Step.of("replace the recovery key of " + name, onServer(name, RECOVERY_REPLACE))
+                        .withoutReturn());
         if (archive) {
             steps.add(
                     Step.of(

@@ -54,27 +54,23 @@ public record RotationReport(
     /** The report for the operator. */
     public List<String> lines() {
         var lines = new ArrayList<String>();
-        since.ifPresent(
-                start -> {
-                    lines.add(
-                            (uses.isEmpty()
-                                            ? "No API server has seen an old certificate or token since %s."
-                                            : "Old certificates and tokens that the API servers have seen since %s:")
-                                    .formatted(start));
-                    addItems(
-                            lines,
-                            uses.stream().map(RotationReport::describe).toList(),
-                            uses.size());
-                    if (usesTruncated) {
-                        lines.add("  and others, which the servers have not kept");
-                    }
-                    lines.addAll(nodeLines());
-                    if (podCount > 0) {
-                        lines.add(
-                                "Pods that started before the new CA was published; they trust the old CA until they restart or read ca.crt again:");
-                        addItems(lines, pods, podCount);
-                    }
-                });
+        since.ifPresent(start -> {
+            lines.add(
+                    (uses.isEmpty()
+                                    ? "No API server has seen an old certificate or token since %s."
+                                    : "Old certificates and tokens that the API servers have seen since %s:")
+                            .formatted(start));
+            addItems(lines, uses.stream().map(RotationReport::describe).toList(), uses.size());
+            if (usesTruncated) {
+                lines.add("  and others, which the servers have not kept");
+            }
+            lines.addAll(nodeLines());
+            if (podCount > 0) {
+                lines.add(
+                        "Pods that started before the new CA was published; they trust the old CA until they restart or read ca.crt again:");
+                addItems(lines, pods, podCount);
+            }
+        });
         return lines;
     }
 

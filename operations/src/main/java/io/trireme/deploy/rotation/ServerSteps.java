@@ -74,10 +74,9 @@ final class ServerSteps {
 
     Optional<String> findObstacle() throws IOException {
         return CaFiles.findObstacle(config, clock.instant())
-                .map(
-                        why ->
-                                "%s cannot rotate the CAs: %s; %s"
-                                        .formatted(config.name(), why, MANUAL_WAY));
+                .map(why ->
+                        "%s cannot rotate the CAs: %s; %s"
+                                .formatted(config.name(), why, MANUAL_WAY));
     }
 
     void prepare(Attempt attempt) throws IOException {
@@ -136,10 +135,9 @@ final class ServerSteps {
             var recipient =
                     store.findRecipient(server)
                             .filter(key -> key.operation().equals(operation))
-                            .orElseThrow(
-                                    () ->
-                                            new TaskFailedException(
-                                                    server + " has joined meanwhile; start again"));
+                            .orElseThrow(() ->
+                                    new TaskFailedException(
+                                            server + " has joined meanwhile; start again"));
             envelopes.put(server, Envelope.seal(recipient.publicKey(), operation, secrets));
         }
         // One that is repairing itself will be back, and would find no envelope.
@@ -263,21 +261,19 @@ final class ServerSteps {
                 store.findEnvelopes()
                         .map(all -> all.servers().get(config.name()))
                         .flatMap(envelope -> envelope.open(saved.recipient(), saved.operation()))
-                        .orElseThrow(
-                                () ->
-                                        new TaskFailedException(
-                                                "the store has no new keys that "
-                                                        + config.name()
-                                                        + " can open"));
+                        .orElseThrow(() ->
+                                new TaskFailedException(
+                                        "the store has no new keys that "
+                                                + config.name()
+                                                + " can open"));
         return JsonMapper.shared().readValue(json, SharedSecrets.class);
     }
 
     private Saved requireSaved(Attempt attempt) throws IOException {
         return findSaved(attempt.claim().operation())
-                .orElseThrow(
-                        () ->
-                                new TaskFailedException(
-                                        savedFile() + " is missing, or is of another rotation"));
+                .orElseThrow(() ->
+                        new TaskFailedException(
+                                savedFile() + " is missing, or is of another rotation"));
     }
 
     private Optional<Saved> findSaved(String operation) throws IOException {

@@ -98,9 +98,8 @@ public record CopyFiles(ServerConfig config) {
 
     private void addFiles(ClusterSettings settings, Set<Path> needed) {
         settings.entries()
-                .forEach(
-                        (key, entry) ->
-                                needed.add(directory().resolve(entry.change()).resolve(key)));
+                .forEach((key, entry) ->
+                        needed.add(directory().resolve(entry.change()).resolve(key)));
     }
 
     private void deleteOthers(Set<Path> needed) throws IOException {

@@ -193,28 +193,26 @@ final class OwnSettings {
      * @throws RejectedException if a key needs a restart on this server
      */
     void applyTrial(String change) throws IOException {
-        locked(
-                () -> {
-                    ClusterSettings next = requireTrial(change).settings();
-                    write(committed(), Optional.of(new Trial(change, next, true)));
-                    List<String> left = new ArrayList<>(applyLive(next));
-                    left.retainAll(next.keysDifferingFrom(committed()));
-                    if (!left.isEmpty()) {
-                        throw new RejectedException(
-                                "%s cannot change %s without a restart, unlike the server that made the plan; see `trireme config diff`"
-                                        .formatted(config.name(), left.getFirst()));
-                    }
-                });
+        locked(() -> {
+            ClusterSettings next = requireTrial(change).settings();
+            write(committed(), Optional.of(new Trial(change, next, true)));
+            List<String> left = new ArrayList<>(applyLive(next));
+            left.retainAll(next.keysDifferingFrom(committed()));
+            if (!left.isEmpty()) {
+                throw new RejectedException(
+                        "%s cannot change %s without a restart, unlike the server that made the plan; see `trireme config diff`"
+                                .formatted(config.name(), left.getFirst()));
+            }
+        });
     }
 
     void revertTrial(String change) throws IOException {
-        locked(
-                () -> {
-                    if (findTrial(change).isPresent()) {
-                        var _ = applyLive(committed());
-                        write(committed(), Optional.empty());
-                    }
-                });
+        locked(() -> {
+            if (findTrial(change).isPresent()) {
+                var _ = applyLive(committed());
+                write(committed(), Optional.empty());
+            }
+        });
     }
 
     private Optional<Trial> findTrial(String change) {
@@ -223,10 +221,8 @@ final class OwnSettings {
 
     private Trial requireTrial(String change) {
         return findTrial(change)
-                .orElseThrow(
-                        () ->
-                                new RejectedException(
-                                        config.name() + " no longer has the new settings"));
+                .orElseThrow(() ->
+                        new RejectedException(config.name() + " no longer has the new settings"));
     }
 
     /** Makes the store's settings this server's, and drops any trial. */
@@ -236,11 +232,10 @@ final class OwnSettings {
 
     /** Like {@link #keep}, for a server that has missed a change. */
     void follow(ClusterSettings stored) throws IOException {
-        locked(
-                () -> {
-                    write(stored, Optional.empty());
-                    var _ = applyLive(stored);
-                });
+        locked(() -> {
+            write(stored, Optional.empty());
+            var _ = applyLive(stored);
+        });
     }
 
     /** Returns the keys that need a restart. */

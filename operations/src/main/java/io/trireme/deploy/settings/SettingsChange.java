@@ -30,11 +30,10 @@ public record SettingsChange(String id, SortedMap<String, Value> set, List<Strin
     public SettingsChange {
         ClusterSettings.requireChangeId(id);
         unset.forEach(ConfigKeys::requireSettable);
-        set.forEach(
-                (key, value) -> {
-                    requireValue(key, value.text());
-                    value.files().requireNamesOf(key);
-                });
+        set.forEach((key, value) -> {
+            requireValue(key, value.text());
+            value.files().requireNamesOf(key);
+        });
     }
 
     private static void requireValue(String key, String text) {

@@ -101,22 +101,21 @@ public final class SettingsFollower implements AutoCloseable {
         if (!mayReopen || (findFirstSettings().isEmpty() && Files.notExists(unconfirmed))) {
             return;
         }
-        own.locked(
-                () -> {
-                    ClusterSettings settings = current();
-                    mayReopen = false;
-                    // A change that has reached this server restarts it as needed.
-                    boolean outdated =
-                            own.copy().flatMap(SettingsCopy::trial).isEmpty()
-                                    && !settings.keysDifferingFrom(own.committed()).isEmpty();
-                    if (outdated) {
-                        own.keep(settings);
-                    }
-                    Files.deleteIfExists(unconfirmed);
-                    if (outdated) {
-                        throw adopted(settings);
-                    }
-                });
+        own.locked(() -> {
+            ClusterSettings settings = current();
+            mayReopen = false;
+            // A change that has reached this server restarts it as needed.
+            boolean outdated =
+                    own.copy().flatMap(SettingsCopy::trial).isEmpty()
+                            && !settings.keysDifferingFrom(own.committed()).isEmpty();
+            if (outdated) {
+                own.keep(settings);
+            }
+            Files.deleteIfExists(unconfirmed);
+            if (outdated) {
+                throw adopted(settings);
+            }
+        });
     }
 
     /** The settings in this server's store, if it has no copy yet. */
@@ -170,14 +169,13 @@ public final class SettingsFollower implements AutoCloseable {
 
     /** After a restart, this server's store may be behind its copy of the settings. */
     private void followConfirmed() throws IOException {
-        own.locked(
-                () -> {
-                    var _ = find(Consistency.LINEARIZABLE);
-                    // The next step adopts the first settings, which may need a restart.
-                    if (!changing.getAsBoolean() && (!mayReopen || findFirstSettings().isEmpty())) {
-                        own.follow(current());
-                    }
-                });
+        own.locked(() -> {
+            var _ = find(Consistency.LINEARIZABLE);
+            // The next step adopts the first settings, which may need a restart.
+            if (!changing.getAsBoolean() && (!mayReopen || findFirstSettings().isEmpty())) {
+                own.follow(current());
+            }
+        });
     }
 
     private void tidyStore() throws IOException {
@@ -223,10 +221,9 @@ public final class SettingsFollower implements AutoCloseable {
         var configured = new TreeMap<>(own.values());
         configured
                 .entrySet()
-                .removeIf(
-                        one ->
-                                one.getValue().source().equals(SettingValue.DEFAULT)
-                                        && !ConfigKeys.ADDED_SETTINGS.contains(one.getKey()));
+                .removeIf(one ->
+                        one.getValue().source().equals(SettingValue.DEFAULT)
+                                && !ConfigKeys.ADDED_SETTINGS.contains(one.getKey()));
         List<String> waiting = own.awaitingRestart();
         return new SettingsReport(
                 configured,

@@ -84,10 +84,9 @@ public record SettingsOperation(SettingsFollower follower, Reports reports, Inst
 
     private static String becomes(String key, ClusterSettings after, SettingsView view) {
         return after.find(key)
-                .map(
-                        entry ->
-                                (ConfigKeys.namesFile(key) ? "a copy of " : "")
-                                        + SettingsView.shown(entry.value()))
+                .map(entry ->
+                        (ConfigKeys.namesFile(key) ? "a copy of " : "")
+                                + SettingsView.shown(entry.value()))
                 .orElseGet(() -> view.describeWithoutClusterSetting(key));
     }
 

@@ -32,22 +32,17 @@ public record SettingsPlan(String change, List<String> keys, boolean live, List<
     Plan with(List<String> notes) {
         var steps = new ArrayList<Step>();
         if (!keys.isEmpty()) {
-            servers.forEach(
-                    server ->
-                            steps.add(
-                                    Step.of(
-                                            "validate the settings on " + server,
-                                            task(Place.SERVER, server, CHECK))));
+            servers.forEach(server ->
+                    steps.add(
+                            Step.of(
+                                    "validate the settings on " + server,
+                                    task(Place.SERVER, server, CHECK))));
             servers.forEach(server -> steps.add(live ? apply(server) : restart(server)));
             steps.add(
                     Step.of("commit the settings", task(Place.CLUSTER, "", COMMIT))
                             .withoutReturn());
-            servers.forEach(
-                    server ->
-                            steps.add(
-                                    Step.of(
-                                            "save them on " + server,
-                                            task(Place.SERVER, server, KEEP))));
+            servers.forEach(server ->
+                    steps.add(Step.of("save them on " + server, task(Place.SERVER, server, KEEP))));
         }
         return new Plan(SettingsChange.KIND, "change of " + String.join(", ", keys), steps, notes);
     }

@@ -64,10 +64,8 @@ public record SettingsView(
         var warnings = new ArrayList<Problem>();
         String command = "trireme config diff";
         problems()
-                .forEach(
-                        text ->
-                                warnings.add(
-                                        Problem.warning("settings-not-applied", text, command)));
+                .forEach(text ->
+                        warnings.add(Problem.warning("settings-not-applied", text, command)));
         List<String> differing = differing();
         if (!differing.isEmpty()) {
             warnings.add(
@@ -82,10 +80,9 @@ public record SettingsView(
     private List<String> problems() {
         return reporting().stream()
                 .filter(server -> !report(server).problem().isEmpty())
-                .map(
-                        server ->
-                                "%s does not run with the cluster settings: %s"
-                                        .formatted(server, report(server).problem()))
+                .map(server ->
+                        "%s does not run with the cluster settings: %s"
+                                .formatted(server, report(server).problem()))
                 .toList();
     }
 
@@ -142,24 +139,21 @@ public record SettingsView(
     private List<Row> rows(String key, Function<SettingValue, SettingValue> change) {
         var servers = new LinkedHashMap<SettingValue, List<String>>();
         reporting()
-                .forEach(
-                        server ->
-                                servers.computeIfAbsent(
-                                                change.apply(value(server, key)),
-                                                _ -> new ArrayList<>())
-                                        .add(server));
+                .forEach(server ->
+                        servers.computeIfAbsent(
+                                        change.apply(value(server, key)), _ -> new ArrayList<>())
+                                .add(server));
         List<String> variants = variants(key);
         var rows = new ArrayList<Row>();
-        servers.forEach(
-                (value, names) ->
-                        rows.add(
-                                new Row(
-                                        key,
-                                        value.text(),
-                                        value.source(),
-                                        value.hidden(),
-                                        variants.indexOf(canonical(key, value)) + 1,
-                                        names)));
+        servers.forEach((value, names) ->
+                rows.add(
+                        new Row(
+                                key,
+                                value.text(),
+                                value.source(),
+                                value.hidden(),
+                                variants.indexOf(canonical(key, value)) + 1,
+                                names)));
         return rows;
     }
 
@@ -183,16 +177,13 @@ public record SettingsView(
 
     private static String describe(List<Row> rows) {
         return rows.stream()
-                .map(
-                        row ->
-                                (row.value().isEmpty()
-                                                ? "unset"
-                                                : "%s (%s)"
-                                                        .formatted(
-                                                                shown(row.value()), row.source()))
-                                        + (rows.size() > 1
-                                                ? " on " + String.join(", ", row.servers())
-                                                : ""))
+                .map(row ->
+                        (row.value().isEmpty()
+                                        ? "unset"
+                                        : "%s (%s)".formatted(shown(row.value()), row.source()))
+                                + (rows.size() > 1
+                                        ? " on " + String.join(", ", row.servers())
+                                        : ""))
                 .collect(Collectors.joining("; "));
     }
 

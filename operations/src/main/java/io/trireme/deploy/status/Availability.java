@@ -46,10 +46,9 @@ public record Availability(JsonNode cluster, Optional<ClusterVerdict> verdict, S
     boolean isLearner(String server) {
         return cluster.path("servers")
                 .valueStream()
-                .anyMatch(
-                        one ->
-                                one.path("name").asString("").equals(server)
-                                        && !one.path("voter").asBoolean(true));
+                .anyMatch(one ->
+                        one.path("name").asString("").equals(server)
+                                && !one.path("voter").asBoolean(true));
     }
 
     /** Whether the reporting server cannot reach any of the servers that gave no status either. */

@@ -89,17 +89,16 @@ final class ClusterObserver implements AutoCloseable {
         try {
             var present = elected.byRole();
             leases.retain(present.keySet());
-            present.forEach(
-                    (role, lease) -> {
-                        if (leases.observe(
-                                role,
-                                lease,
-                                versions.getOrDefault(role, Revision.ZERO),
-                                clock.instant(),
-                                System.nanoTime())) {
-                            onChange.run();
-                        }
-                    });
+            present.forEach((role, lease) -> {
+                if (leases.observe(
+                        role,
+                        lease,
+                        versions.getOrDefault(role, Revision.ZERO),
+                        clock.instant(),
+                        System.nanoTime())) {
+                    onChange.run();
+                }
+            });
             leaseVersions = versions;
         } catch (StoreException e) {
             log.atDebug().setCause(e).log("cannot read the Leases");
@@ -141,16 +140,15 @@ final class ClusterObserver implements AutoCloseable {
         var self = Optional.of(own.of(status));
         List<ServerView> servers =
                 store.members().all().stream()
-                        .map(
-                                member ->
-                                        member.id().equals(status.self())
-                                                ? new ServerView(
-                                                        member,
-                                                        ServerView.Contact.REACHABLE,
-                                                        "",
-                                                        self,
-                                                        Optional.of(Duration.ZERO))
-                                                : peers.view(member))
+                        .map(member ->
+                                member.id().equals(status.self())
+                                        ? new ServerView(
+                                                member,
+                                                ServerView.Contact.REACHABLE,
+                                                "",
+                                                self,
+                                                Optional.of(Duration.ZERO))
+                                        : peers.view(member))
                         .toList();
         List<LeaseView> held = leases();
         return new ClusterView(

@@ -29,15 +29,12 @@ public record ClusterStatus(
         // A server that lost touch may know only old holders: the newest renewal of all counts.
         for (ServerStatus server : servers) {
             server.leases()
-                    .forEach(
-                            (name, lease) ->
-                                    leaders.merge(
-                                            name,
-                                            lease,
-                                            (one, other) ->
-                                                    newerFirst().compare(one, other) <= 0
-                                                            ? one
-                                                            : other));
+                    .forEach((name, lease) ->
+                            leaders.merge(
+                                    name,
+                                    lease,
+                                    (one, other) ->
+                                            newerFirst().compare(one, other) <= 0 ? one : other));
         }
         return new ClusterStatus(List.copyOf(servers), leaders);
     }
@@ -63,26 +60,20 @@ public record ClusterStatus(
             return Optional.of("it does not respond yet");
         }
         return findProblem(server.get())
-                .or(
-                        () ->
-                                server.filter(
-                                                one ->
-                                                        one.raft().get().lag()
-                                                                > ClusterView.LAG_MAX_ENTRIES)
-                                        .map(_ -> "it is catching up"))
-                .or(
-                        () ->
-                                server.filter(one -> one.health().loading())
-                                        .map(_ -> "its informers are loading"));
+                .or(() ->
+                        server.filter(one -> one.raft().get().lag() > ClusterView.LAG_MAX_ENTRIES)
+                                .map(_ -> "it is catching up"))
+                .or(() ->
+                        server.filter(one -> one.health().loading())
+                                .map(_ -> "its informers are loading"));
     }
 
     /** Why the health model finds a server unhealthy. One that is down has a better explanation. */
     Optional<String> findCause(ServerStatus server) {
         return HealthFindings.findCause(server, servers)
-                .filter(
-                        cause ->
-                                server.state() != ServerStatus.State.DOWN
-                                        || HealthFindings.explainsExit(cause));
+                .filter(cause ->
+                        server.state() != ServerStatus.State.DOWN
+                                || HealthFindings.explainsExit(cause));
     }
 
     /** Why the leader of one of {@link #leaders} gets no work done. */
@@ -114,9 +105,8 @@ public record ClusterStatus(
         return servers.stream()
                 .filter(server -> server.raft().isPresent())
                 .sorted(
-                        Comparator.comparing(
-                                        (ServerStatus server) ->
-                                                leader.filter(server::equals).isEmpty())
+                        Comparator.comparing((ServerStatus server) ->
+                                        leader.filter(server::equals).isEmpty())
                                 .thenComparing(server -> !server.ready())
                                 .thenComparingLong(server -> -server.raft().orElseThrow().term()))
                 .toList();
@@ -232,14 +222,13 @@ public record ClusterStatus(
                                             .putNull("revision"));
         }
         var leads = root.putObject("leaders");
-        leaders.forEach(
-                (name, lease) ->
-                        leads.putObject(name)
-                                .put("holder", lease.holder())
-                                .put("lapsed", lease.lapsed())
-                                .put("stalled", findStall(name).orElse(null))
-                                .put("since", lease.since())
-                                .put("transitions", lease.transitions()));
+        leaders.forEach((name, lease) ->
+                leads.putObject(name)
+                        .put("holder", lease.holder())
+                        .put("lapsed", lease.lapsed())
+                        .put("stalled", findStall(name).orElse(null))
+                        .put("since", lease.since())
+                        .put("transitions", lease.transitions()));
 
         root.put("quorum", hasQuorum());
         root.put("quorumKnown", isQuorumKnown());

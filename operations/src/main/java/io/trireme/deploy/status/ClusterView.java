@@ -97,11 +97,10 @@ record ClusterView(
 
     Optional<Long> term(ServerView server) {
         return server.raft()
-                .map(
-                        raft ->
-                                server.isReachable() && isLeader(server)
-                                        ? Math.max(raft.term(), store.term())
-                                        : raft.term());
+                .map(raft ->
+                        server.isReachable() && isLeader(server)
+                                ? Math.max(raft.term(), store.term())
+                                : raft.term());
     }
 
     /**
@@ -117,18 +116,14 @@ record ClusterView(
                                         .thenComparing(ServerReport.Raft::leads)
                                         .thenComparingLong(ServerReport.Raft::index));
         return server.raft()
-                .flatMap(
-                        own ->
-                                furthest.map(
-                                        best -> {
-                                            long reached =
-                                                    Math.max(
-                                                            own.index(),
-                                                            best.matches()
-                                                                    .getOrDefault(
-                                                                            server.name(), 0L));
-                                            return Math.max(own.lag(), best.index() - reached);
-                                        }));
+                .flatMap(own ->
+                        furthest.map(best -> {
+                            long reached =
+                                    Math.max(
+                                            own.index(),
+                                            best.matches().getOrDefault(server.name(), 0L));
+                            return Math.max(own.lag(), best.index() - reached);
+                        }));
     }
 
     Stream<ServerView> reachable() {
@@ -184,19 +179,16 @@ record ClusterView(
                 store.leader(),
                 store.term(),
                 servers.stream()
-                        .map(
-                                server ->
-                                        List.<Object>of(
-                                                server.member(),
-                                                server.contact(),
-                                                role(server),
-                                                isHealthy(server)))
+                        .map(server ->
+                                List.<Object>of(
+                                        server.member(),
+                                        server.contact(),
+                                        role(server),
+                                        isHealthy(server)))
                         .toList(),
                 leases.stream()
-                        .map(
-                                lease ->
-                                        List.<Object>of(
-                                                lease.holder(), lease.token(), lease.isLapsed()))
+                        .map(lease ->
+                                List.<Object>of(lease.holder(), lease.token(), lease.isLapsed()))
                         .toList());
     }
 }

@@ -49,10 +49,8 @@ public final class Diagnosis {
                         .collect(Collectors.toSet());
         Stream<Problem> silent =
                 status.servers().stream()
-                        .filter(
-                                server ->
-                                        server.state() != State.UP
-                                                && !known.contains(server.name()))
+                        .filter(server ->
+                                server.state() != State.UP && !known.contains(server.name()))
                         .map(Diagnosis::noResponse);
         return new Diagnosis(status, verdict)
                 .withProblems(Stream.concat(verdict.problems().stream(), silent));
@@ -172,9 +170,7 @@ public final class Diagnosis {
      */
     public String textAfterInstall() {
         return map(one ->
-                                one.command().equals(NodeCounts.RESTART_AGENT)
-                                        ? one.withCommand("")
-                                        : one)
+                        one.command().equals(NodeCounts.RESTART_AGENT) ? one.withCommand("") : one)
                         .problemText()
                 + summary()
                 + status.availability().next().map(needs -> "\n" + needs).orElse("");

@@ -94,25 +94,20 @@ public final class ElectedLeases {
     /** The revisions of their last changes by role, which are cheap to read. */
     Map<String, Revision> versions() {
         var found = new TreeMap<String, Revision>();
-        NAME_BY_ROLE.forEach(
-                (role, name) ->
-                        objects.findVersion(LEASES, NAMESPACE, name)
-                                .ifPresent(
-                                        version ->
-                                                found.put(
-                                                        role,
-                                                        new Revision(Long.parseLong(version)))));
+        NAME_BY_ROLE.forEach((role, name) ->
+                objects.findVersion(LEASES, NAMESPACE, name)
+                        .ifPresent(
+                                version -> found.put(role, new Revision(Long.parseLong(version)))));
         return found;
     }
 
     /** By role; without those that nobody has led yet. */
     public SortedMap<String, Elected> byRole() {
         var found = new TreeMap<String, Elected>();
-        NAME_BY_ROLE.forEach(
-                (role, name) ->
-                        objects.find(LEASES, NAMESPACE, name)
-                                .map(lease -> Elected.of(name, lease))
-                                .ifPresent(elected -> found.put(role, elected)));
+        NAME_BY_ROLE.forEach((role, name) ->
+                objects.find(LEASES, NAMESPACE, name)
+                        .map(lease -> Elected.of(name, lease))
+                        .ifPresent(elected -> found.put(role, elected)));
         return found;
     }
 }

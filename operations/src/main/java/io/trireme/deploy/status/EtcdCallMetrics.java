@@ -39,12 +39,11 @@ public final class EtcdCallMetrics implements MetricSource {
         text.head(HANDLED, "Number of etcd API calls completed, by status code.", "counter");
         for (MethodCalls method : methods) {
             method.handled()
-                    .forEach(
-                            (code, count) -> {
-                                var values = new ArrayList<>(labels(method));
-                                values.add(code);
-                                text.sample(HANDLED, LABELS_WITH_CODE, values, (double) count);
-                            });
+                    .forEach((code, count) -> {
+                        var values = new ArrayList<>(labels(method));
+                        values.add(code);
+                        text.sample(HANDLED, LABELS_WITH_CODE, values, (double) count);
+                    });
         }
         counter(
                 text,

@@ -70,9 +70,8 @@ public final class EtcdMetrics implements MetricSource {
                 metrics.stateWrite());
         text.head(ROUND_TRIP, "Round-trip time of heartbeats to a follower.", "histogram");
         metrics.roundTrips()
-                .forEach(
-                        (peer, trips) ->
-                                children(text, ROUND_TRIP, List.of("To"), List.of(peer), trips));
+                .forEach((peer, trips) ->
+                        children(text, ROUND_TRIP, List.of("To"), List.of(peer), trips));
     }
 
     private static void raft(PrometheusText text, StoreStatus status, StoreMetrics metrics) {
@@ -144,13 +143,12 @@ public final class EtcdMetrics implements MetricSource {
         var members = new TreeMap<String, Integer>();
         members.put(self, 0);
         alarms.forEach(alarm -> members.put(alarm.member(), 1));
-        members.forEach(
-                (member, raised) ->
-                        text.sample(
-                                ALARMS,
-                                List.of("server_id", "alarm_type"),
-                                List.of(member, "NOSPACE"),
-                                raised));
+        members.forEach((member, raised) ->
+                text.sample(
+                        ALARMS,
+                        List.of("server_id", "alarm_type"),
+                        List.of(member, "NOSPACE"),
+                        raised));
     }
 
     private static void gauge(PrometheusText text, String name, String help, long value) {

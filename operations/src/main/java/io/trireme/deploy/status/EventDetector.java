@@ -27,16 +27,14 @@ final class EventDetector {
             return List.of();
         }
         var events = new ArrayList<ClusterEvent>();
-        previous.ifPresent(
-                before -> {
-                    view.servers()
-                            .forEach(
-                                    server ->
-                                            before.find(server.name())
-                                                    .flatMap(old -> reachability(old, server, view))
-                                                    .ifPresent(events::add));
-                    events.addAll(membership(before, view));
-                });
+        previous.ifPresent(before -> {
+            view.servers()
+                    .forEach(server ->
+                            before.find(server.name())
+                                    .flatMap(old -> reachability(old, server, view))
+                                    .ifPresent(events::add));
+            events.addAll(membership(before, view));
+        });
         events.addAll(leaderships.observe(view, ending));
         quorum(view).ifPresent(events::add);
         previous = Optional.of(view);
@@ -119,17 +117,16 @@ final class EventDetector {
         var events = new ArrayList<ClusterEvent>();
         for (ServerView server : view.servers()) {
             change(before.find(server.name()), server)
-                    .ifPresent(
-                            change ->
-                                    events.add(
-                                            change.toEvent(
-                                                    view,
-                                                    leads,
-                                                    "membership",
-                                                    about(
-                                                            Optional.empty(),
-                                                            Optional.of(server.name()),
-                                                            view))));
+                    .ifPresent(change ->
+                            events.add(
+                                    change.toEvent(
+                                            view,
+                                            leads,
+                                            "membership",
+                                            about(
+                                                    Optional.empty(),
+                                                    Optional.of(server.name()),
+                                                    view))));
         }
         for (ServerView server : before.servers()) {
             if (view.find(server.name()).isEmpty()) {

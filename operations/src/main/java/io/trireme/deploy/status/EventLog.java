@@ -52,10 +52,9 @@ final class EventLog {
 
     synchronized Optional<Instant> findElection(long term) {
         return events.values().stream()
-                .filter(
-                        event ->
-                                event.type().equals(ClusterEvent.ELECTION)
-                                        && event.subject().term() == term)
+                .filter(event ->
+                        event.type().equals(ClusterEvent.ELECTION)
+                                && event.subject().term() == term)
                 .map(ClusterEvent::time)
                 .findFirst();
     }

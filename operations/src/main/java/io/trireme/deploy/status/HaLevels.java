@@ -61,10 +61,8 @@ record HaLevels(List<Level> levels) {
                             .toList();
             long machines =
                     view.reachable()
-                            .filter(
-                                    server ->
-                                            server.votes()
-                                                    && server.raft().orElseThrow().index() > 0)
+                            .filter(server ->
+                                    server.votes() && server.raft().orElseThrow().index() > 0)
                             .map(server -> local ? server.name() : server.host())
                             .distinct()
                             .count();
@@ -81,11 +79,10 @@ record HaLevels(List<Level> levels) {
                     // The first release always runs it.
                     (int)
                             healthy.stream()
-                                    .filter(
-                                            server ->
-                                                    server.details()
-                                                            .map(one -> one.setup().scheduler())
-                                                            .orElse(true))
+                                    .filter(server ->
+                                            server.details()
+                                                    .map(one -> one.setup().scheduler())
+                                                    .orElse(true))
                                     .count(),
                     nodes.realReady(),
                     // The first release does not have it.
@@ -128,11 +125,10 @@ record HaLevels(List<Level> levels) {
         int unmet = new HaLevels(own).reached() + 1;
         return new HaLevels(
                 own.stream()
-                        .map(
-                                one ->
-                                        one.level() > unmet && one.needs().isEmpty()
-                                                ? level(one.level(), one.name(), "level " + unmet)
-                                                : one)
+                        .map(one ->
+                                one.level() > unmet && one.needs().isEmpty()
+                                        ? level(one.level(), one.name(), "level " + unmet)
+                                        : one)
                         .toList());
     }
 

@@ -34,15 +34,11 @@ public record HealthFindings(
      */
     static Optional<String> findCause(Reporter server, List<? extends Reporter> all) {
         return finding(server, server)
-                .or(
-                        () ->
-                                all.stream()
-                                        .filter(
-                                                other ->
-                                                        other.ready()
-                                                                && finding(other, other).isEmpty())
-                                        .flatMap(other -> finding(other, server).stream())
-                                        .findFirst());
+                .or(() ->
+                        all.stream()
+                                .filter(other -> other.ready() && finding(other, other).isEmpty())
+                                .flatMap(other -> finding(other, server).stream())
+                                .findFirst());
     }
 
     /** Whether a cause says more about a server that is down than that it does not respond. */

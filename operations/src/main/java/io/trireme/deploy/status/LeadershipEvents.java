@@ -74,10 +74,9 @@ final class LeadershipEvents {
         }
         Term before = last.get();
         Optional<Cause> seen =
-                ending.filter(
-                                one ->
-                                        one.leader().equals(before.leader())
-                                                && one.nanos() - before.seenNanos() > 0)
+                ending.filter(one ->
+                                one.leader().equals(before.leader())
+                                        && one.nanos() - before.seenNanos() > 0)
                         .map(Ending::cause);
         if (seen.isPresent()) {
             return switch (seen.get()) {

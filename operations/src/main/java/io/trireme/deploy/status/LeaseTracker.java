@@ -116,16 +116,15 @@ final class LeaseTracker {
      */
     List<LeaseView> views(Function<String, Optional<Revision>> tokens, long nanos) {
         return sightings.entrySet().stream()
-                .map(
-                        entry -> {
-                            Sighting one = entry.getValue();
-                            return new LeaseView(
-                                    entry.getKey(),
-                                    one.lease(),
-                                    tokens.apply(one.lease().name()).filter(one::covers),
-                                    Duration.ofNanos(Math.max(0, nanos - one.nanos())),
-                                    one.handover());
-                        })
+                .map(entry -> {
+                    Sighting one = entry.getValue();
+                    return new LeaseView(
+                            entry.getKey(),
+                            one.lease(),
+                            tokens.apply(one.lease().name()).filter(one::covers),
+                            Duration.ofNanos(Math.max(0, nanos - one.nanos())),
+                            one.handover());
+                })
                 .toList();
     }
 }

@@ -101,14 +101,13 @@ record NodeCounts(int total, int ready, int real, int realReady, List<Problem> p
         String subject = "node " + name(node) + " is not Ready";
         return Conditions.find(node, "Ready", "False")
                 .map(ready -> Problem.error("node-not-ready", subject + cause(ready), check(node)))
-                .orElseGet(
-                        () ->
-                                Problem.error(
-                                                "node-not-ready",
-                                                subject
-                                                        + ": its agent does not report; check that its machine is on and connected",
-                                                RESTART_AGENT)
-                                        .on(name(node)));
+                .orElseGet(() ->
+                        Problem.error(
+                                        "node-not-ready",
+                                        subject
+                                                + ": its agent does not report; check that its machine is on and connected",
+                                        RESTART_AGENT)
+                                .on(name(node)));
     }
 
     /**
@@ -125,24 +124,17 @@ record NodeCounts(int total, int ready, int real, int realReady, List<Problem> p
         }
         Instant status =
                 findTrue(node, "Ready")
-                        .flatMap(
-                                ready ->
-                                        Timestamps.parse(
-                                                ready.path("lastHeartbeatTime").asString("")))
+                        .flatMap(ready ->
+                                Timestamps.parse(ready.path("lastHeartbeatTime").asString("")))
                         .orElse(Instant.EPOCH);
         return Timestamps.parse(note[0])
                 .filter(seen -> seen.plus(DUPLICATE_AGE_MAX).isAfter(status))
-                .map(
-                        _ ->
-                                "two machines run as node %s, and the one at %s stays idle; let the copy leave, and join it with another --name"
-                                        .formatted(name(node), note[1]))
-                .map(
-                        text ->
-                                Problem.warning(
-                                                "node-duplicate",
-                                                text,
-                                                "sudo trireme leave --force")
-                                        .on("the copy"));
+                .map(_ ->
+                        "two machines run as node %s, and the one at %s stays idle; let the copy leave, and join it with another --name"
+                                .formatted(name(node), note[1]))
+                .map(text ->
+                        Problem.warning("node-duplicate", text, "sudo trireme leave --force")
+                                .on("the copy"));
     }
 
     /** Nothing removes a mark that an administrator or the node itself has set. */
@@ -163,12 +155,11 @@ record NodeCounts(int total, int ready, int real, int realReady, List<Problem> p
     private static boolean isFenced(JsonNode node) {
         return node.at("/spec/taints")
                 .valueStream()
-                .anyMatch(
-                        taint ->
-                                taint.path("key").asString("").equals(FencedPods.OUT_OF_SERVICE)
-                                        && taint.path("value")
-                                                .asString("")
-                                                .equals(FencedPods.OUT_OF_SERVICE_VALUE));
+                .anyMatch(taint ->
+                        taint.path("key").asString("").equals(FencedPods.OUT_OF_SERVICE)
+                                && taint.path("value")
+                                        .asString("")
+                                        .equals(FencedPods.OUT_OF_SERVICE_VALUE));
     }
 
     private static Problem fenced(JsonNode node) {

@@ -102,10 +102,8 @@ public final class OwnReport {
     private ServerReport.Raft raft(StoreStatus status) {
         var matches = new TreeMap<String, Long>();
         status.peers()
-                .forEach(
-                        peer ->
-                                peer.matchIndex()
-                                        .ifPresent(index -> matches.put(peer.id(), index)));
+                .forEach(peer ->
+                        peer.matchIndex().ifPresent(index -> matches.put(peer.id(), index)));
         String role =
                 switch (status.role()) {
                     case LEADER, FOLLOWER, CANDIDATE -> label(status.role());

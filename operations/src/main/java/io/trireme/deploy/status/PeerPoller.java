@@ -44,16 +44,11 @@ final class PeerPoller {
         private List<Object> outline() {
             return List.of(
                     contact,
-                    report.map(
-                            one ->
-                                    List.<Object>of(
-                                            one.raft().role(),
-                                            one.raft().term(),
-                                            one.details()
-                                                    .map(
-                                                            details ->
-                                                                    details.notReady()
-                                                                            .isEmpty()))));
+                    report.map(one ->
+                            List.<Object>of(
+                                    one.raft().role(),
+                                    one.raft().term(),
+                                    one.details().map(details -> details.notReady().isEmpty()))));
         }
     }
 

@@ -59,10 +59,10 @@ public final class RecoveryAdvice {
         return Optional.of(
                 start
                         + """
-                If too many are lost for good, run this on one server that still has its data. It says what may be lost, and asks first:
-                    trireme recover
-                If all servers have new addresses, add --address with that server's new one.
-                """
+                        If too many are lost for good, run this on one server that still has its data. It says what may be lost, and asks first:
+                            trireme recover
+                        If all servers have new addresses, add --address with that server's new one.
+                        """
                         + RESTORE);
     }
 
@@ -76,14 +76,10 @@ public final class RecoveryAdvice {
             return List.of();
         }
         return status.servers().stream()
-                .filter(
-                        server ->
-                                server.raft()
-                                        .filter(
-                                                raft ->
-                                                        raft.term() <= 0
-                                                                && raft.appliedIndex() <= 0)
-                                        .isPresent())
+                .filter(server ->
+                        server.raft()
+                                .filter(raft -> raft.term() <= 0 && raft.appliedIndex() <= 0)
+                                .isPresent())
                 .map(ServerStatus::name)
                 .toList();
     }
@@ -104,10 +100,10 @@ public final class RecoveryAdvice {
 
     private static String replace(String lost, UnaryOperator<String> hint) {
         return """
-                If %s is lost for good, run these here, and the printed join command on its replacement:
-                    %s
-                    %s
-                """
+        If %s is lost for good, run these here, and the printed join command on its replacement:
+            %s
+            %s
+        """
                 .formatted(
                         lost,
                         hint.apply("store member remove " + lost),
@@ -116,12 +112,12 @@ public final class RecoveryAdvice {
 
     private static String rejoin(String self, String leader) {
         return """
-                The cluster works without this server. If it cannot start, run these on %2$s:
-                    trireme store member remove %1$s    # if `trireme status` lists it there
-                    trireme token create --server --node %1$s
-                Then run `trireme leave --force` here, which sets its data aside, and the printed join command.
-                If you have its join command from `trireme recover`, you need nothing on %2$s.
-                """
+        The cluster works without this server. If it cannot start, run these on %2$s:
+            trireme store member remove %1$s    # if `trireme status` lists it there
+            trireme token create --server --node %1$s
+        Then run `trireme leave --force` here, which sets its data aside, and the printed join command.
+        If you have its join command from `trireme recover`, you need nothing on %2$s.
+        """
                 .formatted(self, leader);
     }
 }

@@ -84,11 +84,8 @@ public final class StatusReader implements AutoCloseable {
             throws IOException, InterruptedException {
         var reads = new ArrayList<Callable<ServerStatus>>();
         for (Server server : all) {
-            reads.add(
-                    () ->
-                            known.containsKey(server.name())
-                                    ? known.get(server.name())
-                                    : read(server));
+            reads.add(() ->
+                    known.containsKey(server.name()) ? known.get(server.name()) : read(server));
         }
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var servers = new ArrayList<ServerStatus>();
@@ -255,16 +252,15 @@ public final class StatusReader implements AutoCloseable {
         var raft = root.required("raft");
         SortedMap<String, LeaseStatus> leases = new TreeMap<>();
         root.required("leases")
-                .forEachEntry(
-                        (name, lease) ->
-                                leases.put(
-                                        name,
-                                        new LeaseStatus(
-                                                lease.path("holder").asString(""),
-                                                lease.path("lapsed").asBoolean(false),
-                                                lease.path("since").asString(""),
-                                                lease.path("renewed").asString(""),
-                                                lease.path("transitions").asInt(0))));
+                .forEachEntry((name, lease) ->
+                        leases.put(
+                                name,
+                                new LeaseStatus(
+                                        lease.path("holder").asString(""),
+                                        lease.path("lapsed").asBoolean(false),
+                                        lease.path("since").asString(""),
+                                        lease.path("renewed").asString(""),
+                                        lease.path("transitions").asInt(0))));
         return new ServerStatus(
                 server.name(),
                 Optional.of(root.required("pid").asLong()),

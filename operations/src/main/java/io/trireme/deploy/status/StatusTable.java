@@ -58,16 +58,15 @@ public final class StatusTable {
         rows.clear();
         rows.add(List.of("LEADER OF", "HOLDER", "SINCE", "TRANSITIONS"));
         status.leaders()
-                .forEach(
-                        (name, lease) ->
-                                rows.add(
-                                        List.of(
-                                                name,
-                                                holder(lease, now),
-                                                lease.leader()
-                                                        .map(_ -> age(lease.since(), now))
-                                                        .orElse("-"),
-                                                String.valueOf(lease.transitions()))));
+                .forEach((name, lease) ->
+                        rows.add(
+                                List.of(
+                                        name,
+                                        holder(lease, now),
+                                        lease.leader()
+                                                .map(_ -> age(lease.since(), now))
+                                                .orElse("-"),
+                                        String.valueOf(lease.transitions()))));
         text.append(table(rows));
         notes(status).forEach(note -> text.append('\n').append(note));
         return text.toString().stripTrailing() + "\n";

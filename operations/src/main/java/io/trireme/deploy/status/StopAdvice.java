@@ -103,11 +103,8 @@ record StopAdvice(boolean safe, String reason) {
         long current =
                 view.reachable()
                         .filter(other -> !other.equals(server) && other.votes())
-                        .filter(
-                                other ->
-                                        other.age()
-                                                .filter(age -> age.compareTo(ageMax) <= 0)
-                                                .isPresent())
+                        .filter(other ->
+                                other.age().filter(age -> age.compareTo(ageMax) <= 0).isPresent())
                         .filter(other -> view.lag(other).orElse(0L) <= ClusterView.LAG_MAX_ENTRIES)
                         .count();
         return current >= view.needed();
@@ -116,12 +113,11 @@ record StopAdvice(boolean safe, String reason) {
     private static String causesOfOthers(ServerView server, ClusterView view) {
         return view.servers().stream()
                 .filter(other -> !other.equals(server))
-                .flatMap(
-                        other ->
-                                view
-                                        .findCause(other)
-                                        .map(cause -> " %s: %s.".formatted(other.name(), cause))
-                                        .stream())
+                .flatMap(other ->
+                        view
+                                .findCause(other)
+                                .map(cause -> " %s: %s.".formatted(other.name(), cause))
+                                .stream())
                 .collect(Collectors.joining());
     }
 }

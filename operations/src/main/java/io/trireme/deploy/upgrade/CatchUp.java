@@ -159,10 +159,9 @@ record CatchUp(Store store, ObjectReader objects, Path data) implements Operatio
         return now.failed().entrySet().stream()
                 .filter(one -> findFacts(one.getKey()).filter(upgraded.negate()).isPresent())
                 .limit(WARNINGS_MAX)
-                .map(
-                        one ->
-                                "%s has missed an upgrade and did not catch up (%s)"
-                                        .formatted(one.getKey(), one.getValue()))
+                .map(one ->
+                        "%s has missed an upgrade and did not catch up (%s)"
+                                .formatted(one.getKey(), one.getValue()))
                 .toList();
     }
 

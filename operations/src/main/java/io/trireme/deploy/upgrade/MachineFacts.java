@@ -122,10 +122,9 @@ public record MachineFacts(
 
     Optional<PackageInfo> findPackage(List<PackageInfo> packages) {
         return packages.stream()
-                .filter(
-                        one ->
-                                architecture.equals(one.build().architecture())
-                                        && layout.takes(one.format()))
+                .filter(one ->
+                        architecture.equals(one.build().architecture())
+                                && layout.takes(one.format()))
                 .findFirst();
     }
 

@@ -23,17 +23,20 @@ public enum PackageFormat {
             """
             dpkg-deb --raw-extract "$1" root
             (cd root && md5sum --quiet --check DEBIAN/md5sums >&2)
-            mv root/opt/trireme tree"""),
+            mv root/opt/trireme tree\
+            """),
     RPM(
             "an .rpm",
             "rpm",
             "rpm rpm2cpio cpio",
             """
             rpm --checksig --nosignature "$1" >&2
-            rpm2cpio "$1" | read_with cpio -i --to-stdout ./opt/trireme/lib/$2""",
+            rpm2cpio "$1" | read_with cpio -i --to-stdout ./opt/trireme/lib/$2\
+            """,
             """
             rpm2cpio "$1" | cpio -idm --quiet './opt/trireme/*'
-            mv opt/trireme tree"""),
+            mv opt/trireme tree\
+            """),
     TARBALL(
             "a tarball",
             "tar.gz",
@@ -41,7 +44,8 @@ public enum PackageFormat {
             "gzip -dc \"$1\" | read_with tar -xOf - --wildcards --no-wildcards-match-slash \"*/lib/$2\"",
             """
             mkdir tree
-            tar -xf "$1" -C tree --no-same-owner --no-same-permissions --strip-components=1""");
+            tar -xf "$1" -C tree --no-same-owner --no-same-permissions --strip-components=1\
+            """);
 
     /** The whole stream is read, since the checksum is at its end. A missing file is no error. */
     private static final String PRELUDE =

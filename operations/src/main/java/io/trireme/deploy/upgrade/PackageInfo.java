@@ -51,10 +51,8 @@ public record PackageInfo(PackageFormat format, String sha256, long bytes, Build
         }
         PackageFormat format =
                 PackageFormat.find(file)
-                        .orElseThrow(
-                                () ->
-                                        new ConfigException(
-                                                file + " is not a .deb, an .rpm or a .tar.gz"));
+                        .orElseThrow(() ->
+                                new ConfigException(file + " is not a .deb, an .rpm or a .tar.gz"));
         return new PackageInfo(
                 format, sha256, bytes, format.findBuild(file).orElseThrow(() -> unknown(file)));
     }

@@ -147,13 +147,9 @@ final class ServerActions {
         return new ClusterCheck(CHECK_TIMEOUT, new SecureRandom(), _ -> {})
                 .asAdmin(admin, List.of(), List.of(node)).nodes().stream()
                         .flatMap(report -> report.failures().stream())
-                        .map(
-                                one ->
-                                        "%s failed: %s; likely cause: %s"
-                                                .formatted(
-                                                        one.check().id(),
-                                                        one.observed(),
-                                                        one.cause()))
+                        .map(one ->
+                                "%s failed: %s; likely cause: %s"
+                                        .formatted(one.check().id(), one.observed(), one.cause()))
                         .findFirst();
     }
 

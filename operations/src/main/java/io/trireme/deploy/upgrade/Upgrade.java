@@ -78,11 +78,9 @@ public record Upgrade(
     /** The parameters of the operation, with the facts that each server has reported. */
     public Map<String, String> parameters(Map<String, MachineFacts> servers) {
         var parameters = new TreeMap<>(Map.of(KEY, toJson()));
-        servers.forEach(
-                (name, facts) ->
-                        parameters.put(
-                                SERVER_PREFIX + name,
-                                JsonMapper.shared().writeValueAsString(facts)));
+        servers.forEach((name, facts) ->
+                parameters.put(
+                        SERVER_PREFIX + name, JsonMapper.shared().writeValueAsString(facts)));
         return parameters;
     }
 

@@ -193,13 +193,12 @@ record UpgradePlan(Upgrade upgrade, Map<String, MachineFacts> facts) {
         var background = Map.of(UpgradeTasks.BACKGROUND, "true");
         return Stream.concat(
                         machines.stream()
-                                .map(
-                                        one ->
-                                                discardable(
-                                                        on(
-                                                                one,
-                                                                "start the download on %s",
-                                                                copyTask(one, background)))),
+                                .map(one ->
+                                        discardable(
+                                                on(
+                                                        one,
+                                                        "start the download on %s",
+                                                        copyTask(one, background)))),
                         machines.stream().map(this::copy))
                 .toList();
     }

@@ -62,10 +62,8 @@ public final class Upgrades implements StatusSource {
     @Override
     public List<Problem> problems(ServerReports servers) {
         return catchUp.warnings().stream()
-                .map(
-                        text ->
-                                Problem.warning(
-                                        "upgrade-missed", text, "trireme upgrade apply PACKAGE"))
+                .map(text ->
+                        Problem.warning("upgrade-missed", text, "trireme upgrade apply PACKAGE"))
                 .toList();
     }
 

@@ -92,13 +92,12 @@ final class GeneratedValuesTest {
     private static JsonNode object(String kind, Map<String, String> values) {
         ObjectNode object = JsonNodeFactory.instance.objectNode().put("kind", kind);
         ObjectNode data = object.putObject("data");
-        values.forEach(
-                (key, text) ->
-                        data.put(
-                                key,
-                                kind.equals("Secret")
-                                        ? Base64.getEncoder().encodeToString(text.getBytes(UTF_8))
-                                        : text));
+        values.forEach((key, text) ->
+                data.put(
+                        key,
+                        kind.equals("Secret")
+                                ? Base64.getEncoder().encodeToString(text.getBytes(UTF_8))
+                                : text));
         return object;
     }
 

@@ -91,13 +91,13 @@ final class ManifestFilesTest {
     void jsonMayHoldSeveralObjectsAndLists() throws IOException {
         String json =
                 """
-            {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "one"}, "a": [null, 1e3, "\\/"]}
-            {
-            \t"items": [
-            \t\t{"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "two"}}
-            \t], "kind": "List"
-            }
-            """;
+                {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "one"}, "a": [null, 1e3, "\\/"]}
+                {
+                \t"items": [
+                \t\t{"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "two"}}
+                \t], "kind": "List"
+                }
+                """;
         List<Manifest> manifests = read("a.json", json.getBytes(UTF_8));
 
         assertEquals(List.of("a.json:1 secret one", "a.json:4 secret two"), places(manifests));
@@ -166,12 +166,12 @@ final class ManifestFilesTest {
     void fieldsThatTheClusterFillsInAreDropped() throws IOException {
         String role =
                 """
-            apiVersion: rbac.authorization.k8s.io/v1
-            kind: ClusterRole
-            metadata: {name: a, resourceVersion: '7', uid: u}
-            aggregationRule: {}
-            rules: []
-            """;
+                apiVersion: rbac.authorization.k8s.io/v1
+                kind: ClusterRole
+                metadata: {name: a, resourceVersion: '7', uid: u}
+                aggregationRule: {}
+                rules: []
+                """;
         var tree = read("a.yaml", role.getBytes(UTF_8)).getFirst().tree();
 
         assertEquals("{\"name\":\"a\"}", tree.path("metadata").toString());

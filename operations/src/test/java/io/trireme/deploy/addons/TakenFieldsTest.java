@@ -15,7 +15,8 @@ final class TakenFieldsTest {
     private static final String BOTH =
             """
             {"f:webhooks": {"k:{\\"name\\":\\"w\\"}":
-              {"f:failurePolicy": {}, "f:clientConfig": {"f:caBundle": {}}}}}""";
+              {"f:failurePolicy": {}, "f:clientConfig": {"f:caBundle": {}}}}}\
+            """;
 
     @Test
     void fieldsThatAControllerHasTakenAreLeftOut() {
@@ -45,7 +46,8 @@ final class TakenFieldsTest {
                 json(
                         """
                         {"metadata": {"managedFields": [{"manager": "%s", "fieldsV1": %s},
-                          {"manager": "other", "fieldsV1": %s}]}, "webhooks": [%s]}"""
+                          {"manager": "other", "fieldsV1": %s}]}, "webhooks": [%s]}\
+                        """
                                 .formatted(ownership.fieldManager(), ownFields, BOTH, actual));
         var body = (ObjectNode) json("{\"webhooks\": [" + wanted + "]}");
         var _ = TakenFields.leave(ownership, WEBHOOKS, live, body, TakenFields.NONE);
@@ -55,7 +57,8 @@ final class TakenFieldsTest {
     private static JsonNode webhook(String policy, String ca) {
         return json(
                 """
-                {"name": "w", "failurePolicy": "%s", "clientConfig": {"caBundle": "%s"}}"""
+                {"name": "w", "failurePolicy": "%s", "clientConfig": {"caBundle": "%s"}}\
+                """
                         .formatted(policy, ca));
     }
 

@@ -72,10 +72,9 @@ final class FailoverCheckTest {
 
     @Test
     void failedReadIsAWarning() throws InterruptedException {
-        server.intercept(
-                _ -> {
-                    throw ApiUnreachableException.withoutEffect("connection refused", null);
-                });
+        server.intercept(_ -> {
+            throw ApiUnreachableException.withoutEffect("connection refused", null);
+        });
 
         assertTrue(check.upgradeWarnings().getFirst().startsWith("cannot find out"));
     }

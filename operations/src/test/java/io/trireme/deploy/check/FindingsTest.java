@@ -24,18 +24,18 @@ final class FindingsTest {
             delimiter = '|',
             textBlock =
                     """
-            START      | failed to get sandbox image "example.test/pause:3": failed to pull | sandbox_image
-            START      | ErrImagePull: cannot build localhost/trireme/busybox:1: no busybox | busybox-static
-            START      | containerd does not have its sandbox image localhost/trireme/pause:1 | busybox-static
-                    START      | ErrImagePull: failed to resolve reference                          | upgrade
-            START      | failed to find plugin "bridge" in path [/opt/cni/bin]              | bin_dir
-            START      | the pod did not start within 30 s                                  | --timeout
-            START      | OutOfpods: Pod was rejected                                        | pod limit
-                    CROSS_NODE | GET http://10.244.1.2:8080: timed out                              | config set pod-network=vxlan
-            CONDITIONS | cannot listen on /10.96.0.10:53: Address already in use            | sport = :53
-            CONDITIONS | Ready=Unknown: Kubelet stopped posting node status.                | start the agent
-            LOGS       | 192.0.2.1 is not allowed (allowed-destinations)                    | allowed-destinations
-            """)
+                    START      | failed to get sandbox image "example.test/pause:3": failed to pull | sandbox_image
+                    START      | ErrImagePull: cannot build localhost/trireme/busybox:1: no busybox | busybox-static
+                    START      | containerd does not have its sandbox image localhost/trireme/pause:1 | busybox-static
+                            START      | ErrImagePull: failed to resolve reference                          | upgrade
+                    START      | failed to find plugin "bridge" in path [/opt/cni/bin]              | bin_dir
+                    START      | the pod did not start within 30 s                                  | --timeout
+                    START      | OutOfpods: Pod was rejected                                        | pod limit
+                            CROSS_NODE | GET http://10.244.1.2:8080: timed out                              | config set pod-network=vxlan
+                    CONDITIONS | cannot listen on /10.96.0.10:53: Address already in use            | sport = :53
+                    CONDITIONS | Ready=Unknown: Kubelet stopped posting node status.                | start the agent
+                    LOGS       | 192.0.2.1 is not allowed (allowed-destinations)                    | allowed-destinations
+                    """)
     void messageSelectsTheRemedy(Check check, String observed, String remedy) {
         findings.fail(check, observed);
         var failure = findings.report("a").failures().getFirst();

@@ -25,14 +25,12 @@ final class NamespacePodsTest {
     void latestFailureIsReported() {
         var events =
                 Stream.of("10", "30", "20")
-                        .map(
-                                second ->
-                                        new EventBuilder()
-                                                .withReason("FailedMount")
-                                                .withMessage(second)
-                                                .withLastTimestamp(
-                                                        "2026-01-01T12:00:" + second + "Z")
-                                                .build())
+                        .map(second ->
+                                new EventBuilder()
+                                        .withReason("FailedMount")
+                                        .withMessage(second)
+                                        .withLastTimestamp("2026-01-01T12:00:" + second + "Z")
+                                        .build())
                         .toList();
         assertEquals(Optional.of("last warning: 30"), NamespacePods.findLastFailure(events));
     }

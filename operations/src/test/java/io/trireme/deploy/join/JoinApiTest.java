@@ -18,8 +18,9 @@ final class JoinApiTest {
     void serverKeepsTheNameOfAControlPlaneNodeButNoAddressThatItReported() {
         String node =
                 """
-    {"metadata":{"name":"cp2","labels":{"node-role.kubernetes.io/%s":""}},
-     "status":{"addresses":[{"type":"ExternalIP","address":"203.0.113.2"},{"type":"Hostname","address":"other"}]}}""";
+                {"metadata":{"name":"cp2","labels":{"node-role.kubernetes.io/%s":""}},
+                 "status":{"addresses":[{"type":"ExternalIP","address":"203.0.113.2"},{"type":"Hostname","address":"other"}]}}\
+                """;
         assertEquals(
                 List.of("cp2"),
                 JoinRoutes.takenOverNames(JoinApi.JSON.readTree(node.formatted("control-plane")))

@@ -300,10 +300,8 @@ public final class OperationSimulation {
 
     private boolean hasPassedIrreversibleStep() {
         return IntStream.range(0, effects.length)
-                .anyMatch(
-                        index ->
-                                plan.steps().get(index).irreversible()
-                                        && effects[index] != Effect.NONE);
+                .anyMatch(index ->
+                        plan.steps().get(index).irreversible() && effects[index] != Effect.NONE);
     }
 
     private boolean serves(String name) {
@@ -326,13 +324,12 @@ public final class OperationSimulation {
         @Override
         public List<Machine> machines() {
             return MACHINES.stream()
-                    .map(
-                            one ->
-                                    new Machine(
-                                            one.name(),
-                                            one.server(),
-                                            true,
-                                            one.server() || !offUntil.containsKey(one.name())))
+                    .map(one ->
+                            new Machine(
+                                    one.name(),
+                                    one.server(),
+                                    true,
+                                    one.server() || !offUntil.containsKey(one.name())))
                     .toList();
         }
 

@@ -24,13 +24,12 @@ final class SurvivorsTest {
         return new Survivors(
                 "a",
                 members.chars()
-                        .mapToObj(
-                                name ->
-                                        new Members.Member(
-                                                Character.toString(name),
-                                                "host:1",
-                                                Optional.empty(),
-                                                Character.isUpperCase(name)))
+                        .mapToObj(name ->
+                                new Members.Member(
+                                        Character.toString(name),
+                                        "host:1",
+                                        Optional.empty(),
+                                        Character.isUpperCase(name)))
                         .toList(),
                 new TreeMap<>(logs),
                 leader,
@@ -71,10 +70,9 @@ final class SurvivorsTest {
                 () ->
                         of("abcde", Map.of("b", new LogEnd(5, 90)), Optional.empty())
                                 .requireNoneAheadOf(OWN));
-        assertDoesNotThrow(
-                () ->
-                        of("abcde", Map.of("b", new LogEnd(3, 200), "c", OWN), Optional.empty())
-                                .requireNoneAheadOf(OWN));
+        assertDoesNotThrow(() ->
+                of("abcde", Map.of("b", new LogEnd(3, 200), "c", OWN), Optional.empty())
+                        .requireNoneAheadOf(OWN));
     }
 
     @Test

@@ -31,12 +31,11 @@ final class CaRotationTest {
     private static Optional<Problem> findDifference(String... reachable) {
         var reports = new TreeMap<String, JsonNode>();
         Map.of("a", "new", "b", "new", "reverted", "old")
-                .forEach(
-                        (server, digest) ->
-                                reports.put(
-                                        server,
-                                        ServerReports.JSON.valueToTree(
-                                                Map.of("certificates", Map.of("trust", digest)))));
+                .forEach((server, digest) ->
+                        reports.put(
+                                server,
+                                ServerReports.JSON.valueToTree(
+                                        Map.of("certificates", Map.of("trust", digest)))));
         reports.put("older", ServerReports.JSON.createObjectNode());
         return CaRotation.findDifference(
                 new ServerReports(Instant.EPOCH, reports, Set.of(reachable), reports.size()));

@@ -245,12 +245,12 @@ final class ClusterDocumentsTest {
         var nodes =
                 Json.parse(
                         """
-                [{"metadata":{"labels":{"trireme.io/hollow":"true"}},
-                  "status":{"conditions":[{"type":"Ready","status":"True"}]}},
-                 {"status":{"conditions":[{"type":"Ready","status":"True"}]}},
-                 {"status":{"conditions":[{"type":"Ready","status":"Unknown"},
-                                          {"type":"DiskPressure","status":"True"}]}}, {}]
-                """
+                        [{"metadata":{"labels":{"trireme.io/hollow":"true"}},
+                          "status":{"conditions":[{"type":"Ready","status":"True"}]}},
+                         {"status":{"conditions":[{"type":"Ready","status":"True"}]}},
+                         {"status":{"conditions":[{"type":"Ready","status":"Unknown"},
+                                                  {"type":"DiskPressure","status":"True"}]}}, {}]
+                        """
                                 .getBytes(UTF_8));
 
         var counts = NodeCounts.of(nodes.valueStream());

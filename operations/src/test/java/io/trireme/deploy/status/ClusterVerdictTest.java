@@ -147,10 +147,9 @@ final class ClusterVerdictTest {
 
     @Test
     void unreadablePartIsNotHealthy() {
-        served.sources.add(
-                _ -> {
-                    throw new StoreException.Overloaded("busy");
-                });
+        served.sources.add(_ -> {
+            throw new StoreException.Overloaded("busy");
+        });
 
         assertVerdict("degraded", "status-incomplete");
     }

@@ -110,12 +110,12 @@ final class ClusterWarningsTest {
         var nodes =
                 Json.parse(
                         """
-                [{"metadata":{"name":"a"},"status":{"conditions":[{"type":"Ready","status":"True"},
-                   {"type":"NetworkUnavailable","status":"False"},
-                   {"type":"SandboxUnavailable","status":"True","message":"no\\nbridge plugin"}]}},
-                 {"metadata":{"name":"b"},"status":{"conditions":[{"type":"Ready","status":"True"},
-                   {"type":"NetworkUnavailable","status":"True","message":"port 53 is in use"}]}}]
-                """
+                        [{"metadata":{"name":"a"},"status":{"conditions":[{"type":"Ready","status":"True"},
+                           {"type":"NetworkUnavailable","status":"False"},
+                           {"type":"SandboxUnavailable","status":"True","message":"no\\nbridge plugin"}]}},
+                         {"metadata":{"name":"b"},"status":{"conditions":[{"type":"Ready","status":"True"},
+                           {"type":"NetworkUnavailable","status":"True","message":"port 53 is in use"}]}}]
+                        """
                                 .getBytes(UTF_8));
 
         var counts = NodeCounts.of(nodes.valueStream());

@@ -59,11 +59,8 @@ final class DiagnosisTest {
 
         var diagnosis =
                 Diagnosis.of(served.status())
-                        .map(
-                                one ->
-                                        one.withHint(
-                                                arguments ->
-                                                        "trireme " + arguments + " --context a"));
+                        .map(one ->
+                                one.withHint(arguments -> "trireme " + arguments + " --context a"));
 
         assertTrue(
                 diagnosis
@@ -98,7 +95,8 @@ final class DiagnosisTest {
                 """
                 node n is not Ready: its agent does not report; check that its machine is on and connected
                 Degraded: the cluster survives 1 server failure. HA level 4 of 6.
-                Level 5 needs two ready nodes that run containers, and has 0.""",
+                Level 5 needs two ready nodes that run containers, and has 0.\
+                """,
                 diagnosis.textAfterInstall());
     }
 

@@ -112,10 +112,8 @@ final class EtcdMetricsIT {
                 .until(
                         () ->
                                 stores.values().stream()
-                                        .filter(
-                                                one ->
-                                                        one.status().role()
-                                                                == StoreStatus.Role.LEADER)
+                                        .filter(one ->
+                                                one.status().role() == StoreStatus.Role.LEADER)
                                         .findFirst(),
                         Optional::isPresent)
                 .orElseThrow();
@@ -204,15 +202,12 @@ final class EtcdMetricsIT {
                 put(store);
             }
             await().atMost(LIMIT)
-                    .until(
-                            () ->
-                                    value(store, "etcd_server_proposals_committed_total")
-                                            >= committed + 100);
+                    .until(() ->
+                            value(store, "etcd_server_proposals_committed_total")
+                                    >= committed + 100);
             await().atMost(LIMIT)
-                    .until(
-                            () ->
-                                    value(store, "etcd_server_proposals_applied_total")
-                                            >= applied + 100);
+                    .until(() ->
+                            value(store, "etcd_server_proposals_applied_total") >= applied + 100);
             await().atMost(LIMIT).until(() -> value(store, FSYNCS + "_count") > fsyncs);
             await().atMost(LIMIT).until(() -> value(store, WRITES + "_count") >= writes + 100);
             assertTrue(value(store, FSYNCS + "_sum") > 0);

@@ -30,15 +30,14 @@ final class EventDetectorTest {
 
     private List<String> events() {
         return detector.observe(cluster.view(), ending).stream()
-                .map(
-                        event ->
-                                "%s %s %s>%s%s"
-                                        .formatted(
-                                                event.type(),
-                                                event.cause(),
-                                                event.subject().from().orElse(""),
-                                                event.subject().to().orElse(""),
-                                                event.shared() ? " shared" : ""))
+                .map(event ->
+                        "%s %s %s>%s%s"
+                                .formatted(
+                                        event.type(),
+                                        event.cause(),
+                                        event.subject().from().orElse(""),
+                                        event.subject().to().orElse(""),
+                                        event.shared() ? " shared" : ""))
                 .toList();
     }
 

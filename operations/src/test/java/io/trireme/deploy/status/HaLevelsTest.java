@@ -21,21 +21,21 @@ final class HaLevelsTest {
             delimiter = '|',
             textBlock =
                     """
-            # flags | voters | tolerated | servers | schedulers | nodes | level | the next needs
-            ur      | 1 | 0 | 1 | 1 | 0 | 0 | scheduled backups
-            fur     | 3 | 1 | 3 | 3 | 3 | 0 | scheduled backups
-            bur     | 1 | 0 | 1 | 1 | 0 | 1 | three voting store members, and has 1
-            bfur    | 2 | 0 | 3 | 3 | 3 | 1 | three voting store members, and has 2
-            bfur    | 3 | 0 | 2 | 2 | 3 | 1 | one healthy store member more
-            bfur    | 5 | 0 | 3 | 3 | 3 | 1 | one healthy store member more
-            bfur    | 3 | 1 | 2 | 2 | 3 | 2 | three ready API servers, and has 2
-            bfur    | 3 | 1 | 3 | 1 | 3 | 3 | two ready servers that run
-            bfur    | 3 | 1 | 3 | 3 | 1 | 4 | two ready nodes that run containers, and has 1
-            bur     | 5 | 1 | 4 | 4 | 2 | 4 | node-failover: fast
-            bfr     | 3 | 1 | 3 | 3 | 2 | 5 | every server upgraded
-            bfu     | 3 | 1 | 3 | 3 | 2 | 5 | the CA keys
-            bfur    | 3 | 1 | 3 | 2 | 2 | 6 |
-            """)
+                    # flags | voters | tolerated | servers | schedulers | nodes | level | the next needs
+                    ur      | 1 | 0 | 1 | 1 | 0 | 0 | scheduled backups
+                    fur     | 3 | 1 | 3 | 3 | 3 | 0 | scheduled backups
+                    bur     | 1 | 0 | 1 | 1 | 0 | 1 | three voting store members, and has 1
+                    bfur    | 2 | 0 | 3 | 3 | 3 | 1 | three voting store members, and has 2
+                    bfur    | 3 | 0 | 2 | 2 | 3 | 1 | one healthy store member more
+                    bfur    | 5 | 0 | 3 | 3 | 3 | 1 | one healthy store member more
+                    bfur    | 3 | 1 | 2 | 2 | 3 | 2 | three ready API servers, and has 2
+                    bfur    | 3 | 1 | 3 | 1 | 3 | 3 | two ready servers that run
+                    bfur    | 3 | 1 | 3 | 3 | 1 | 4 | two ready nodes that run containers, and has 1
+                    bur     | 5 | 1 | 4 | 4 | 2 | 4 | node-failover: fast
+                    bfr     | 3 | 1 | 3 | 3 | 2 | 5 | every server upgraded
+                    bfu     | 3 | 1 | 3 | 3 | 2 | 5 | the CA keys
+                    bfur    | 3 | 1 | 3 | 2 | 2 | 6 |
+                    """)
     void levelIsTheHighestThatIsMetWithAllBelow(
             String flags,
             int voters,
@@ -66,12 +66,10 @@ final class HaLevelsTest {
         }
         assertEquals(needs != null, levels.next().isPresent());
         levels.next()
-                .ifPresent(
-                        next ->
-                                assertTrue(
-                                        next.startsWith(
-                                                "Level %d needs %s".formatted(level + 1, needs)),
-                                        next));
+                .ifPresent(next ->
+                        assertTrue(
+                                next.startsWith("Level %d needs %s".formatted(level + 1, needs)),
+                                next));
     }
 
     @ParameterizedTest

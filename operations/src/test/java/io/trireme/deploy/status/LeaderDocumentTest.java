@@ -29,12 +29,12 @@ final class LeaderDocumentTest {
         assertEquals(
                 Json.parse(
                         """
-                {"server":"s1","quorum":true,"asOf":"2026-12-01T10:00:31.420Z","ageSeconds":0.08,
-                "store":{"term":7,"leader":"s2"},
-                "roles":[{"role":"scheduler","lease":"kube-system/kube-scheduler",
-                "leader":"s2","lapsed":false,"token":"41","since":"2026-12-01T10:00:00Z",
-                "renewed":"2026-12-01T10:00:30Z","ageSeconds":1.5,"transitions":4}]}
-                """
+                        {"server":"s1","quorum":true,"asOf":"2026-12-01T10:00:31.420Z","ageSeconds":0.08,
+                        "store":{"term":7,"leader":"s2"},
+                        "roles":[{"role":"scheduler","lease":"kube-system/kube-scheduler",
+                        "leader":"s2","lapsed":false,"token":"41","since":"2026-12-01T10:00:00Z",
+                        "renewed":"2026-12-01T10:00:30Z","ageSeconds":1.5,"transitions":4}]}
+                        """
                                 .getBytes(UTF_8)),
                 Json.parse(Json.write(LeadershipDocuments.leaders(cluster.view()))));
     }

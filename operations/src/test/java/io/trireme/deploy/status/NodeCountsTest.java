@@ -21,7 +21,8 @@ final class NodeCountsTest {
         String node =
                 """
                 {"metadata":{"name":"n","annotations":{"trireme.io/duplicate":"2027-01-01T10:00:00.123456Z 192.0.2.9"}},
-                "status":{"conditions":[{"type":"Ready","status":"True","lastHeartbeatTime":"2027-01-01T%s:00Z"}]}}"""
+                "status":{"conditions":[{"type":"Ready","status":"True","lastHeartbeatTime":"2027-01-01T%s:00Z"}]}}\
+                """
                         .formatted(statusTime);
         return NodeCounts.of(Stream.of(JsonMapper.shared().readTree(node))).problems().stream()
                 .map(Problem::message)
@@ -51,8 +52,9 @@ final class NodeCountsTest {
         return JsonMapper.shared()
                 .readTree(
                         """
-    {"metadata":{"name":"%1$s","annotations":{"trireme.io/maintenance":"%1$s"}},
-     "status":{"conditions":[{"type":"Ready","status":"True"}]}}"""
+                        {"metadata":{"name":"%1$s","annotations":{"trireme.io/maintenance":"%1$s"}},
+                         "status":{"conditions":[{"type":"Ready","status":"True"}]}}\
+                        """
                                 .formatted(value));
     }
 

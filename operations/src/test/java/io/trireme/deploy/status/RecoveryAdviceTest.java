@@ -21,28 +21,26 @@ final class RecoveryAdviceTest {
     private static List<String> commands(Availability cluster, String... roles) {
         var servers =
                 IntStream.range(0, roles.length)
-                        .mapToObj(
-                                i ->
-                                        new ServerStatus(
-                                                "s" + (i + 1),
-                                                Optional.empty(),
-                                                "host:1",
-                                                false,
-                                                "",
-                                                Optional.of(roles[i])
-                                                        .filter(role -> !role.equals("down"))
-                                                        .map(
-                                                                role ->
-                                                                        new ServerStatus.Raft(
-                                                                                role,
-                                                                                1,
-                                                                                "",
-                                                                                Duration.ZERO,
-                                                                                1,
-                                                                                0,
-                                                                                1,
-                                                                                false)),
-                                                new TreeMap<>()))
+                        .mapToObj(i ->
+                                new ServerStatus(
+                                        "s" + (i + 1),
+                                        Optional.empty(),
+                                        "host:1",
+                                        false,
+                                        "",
+                                        Optional.of(roles[i])
+                                                .filter(role -> !role.equals("down"))
+                                                .map(role ->
+                                                        new ServerStatus.Raft(
+                                                                role,
+                                                                1,
+                                                                "",
+                                                                Duration.ZERO,
+                                                                1,
+                                                                0,
+                                                                1,
+                                                                false)),
+                                        new TreeMap<>()))
                         .toList();
         return RecoveryAdvice.find(
                         new ClusterStatus(servers, new TreeMap<>(), cluster),

@@ -62,8 +62,8 @@ final class ReportExchangeTest {
 
         String field =
                 """
-            "health":{"unhealthy":{"s1":"slow"},"loading":true,"stalled":{"scheduler":"denied"}}\
-            """;
+                "health":{"unhealthy":{"s1":"slow"},"loading":true,"stalled":{"scheduler":"denied"}}\
+                """;
         assertTrue(encoded.toUtf8().contains(field), encoded::toUtf8);
         assertEquals(server.report("s2"), ReportExchange.decode(encoded, ServerReport.class));
     }

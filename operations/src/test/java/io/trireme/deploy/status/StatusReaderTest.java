@@ -51,8 +51,9 @@ final class StatusReaderTest {
 
     private static String document(String role) {
         return """
-               {"name":"a","pid":1,"ready":true,"leases":{},
-                "raft":{"role":"%s","term":2,"appliedIndex":1,"lag":0,"revision":1}}"""
+        {"name":"a","pid":1,"ready":true,"leases":{},
+         "raft":{"role":"%s","term":2,"appliedIndex":1,"lag":0,"revision":1}}\
+        """
                 .formatted(role);
     }
 

@@ -65,8 +65,8 @@ final class TestDocument {
         JsonNode operation =
                 ServerReports.JSON.readTree(
                         """
-            {"summary":"Restart of s3","active":true,"progress":{"paused":%s,"current":{"running":false}}}
-            """
+                        {"summary":"Restart of s3","active":true,"progress":{"paused":%s,"current":{"running":false}}}
+                        """
                                 .formatted(paused));
         sources.add(
                 new StatusSource() {

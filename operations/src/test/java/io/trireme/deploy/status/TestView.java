@@ -117,11 +117,10 @@ final class TestView {
     void elect(String name) {
         term++;
         leader = Optional.of(name);
-        servers.forEach(
-                (id, server) -> {
-                    server.term = term;
-                    server.role = id.equals(name) ? "leader" : "follower";
-                });
+        servers.forEach((id, server) -> {
+            server.term = term;
+            server.role = id.equals(name) ? "leader" : "follower";
+        });
     }
 
     /** The role's Lease is written now, in a term that began at that second. */

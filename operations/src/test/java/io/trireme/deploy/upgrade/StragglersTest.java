@@ -98,7 +98,8 @@ final class StragglersTest {
                 """
                 {"seen":"%s","upgrade":{"target":{"format":"DEB","sha256":"%s","bytes":104857600,
                 "build":{"release":"0.4.0","id":"new","architecture":"amd64","oldestVersion":3,"newestVersion":4}},
-                "rollbackSeconds":30,"check":true},"behind":["worker-2"],"ahead":[],"failed":{}}"""
+                "rollbackSeconds":30,"check":true},"behind":["worker-2"],"ahead":[],"failed":{}}\
+                """
                         .formatted(missed.seen(), "a".repeat(64));
 
         assertEquals(missed, JsonMapper.shared().readValue(stored, Stragglers.class));

@@ -61,7 +61,8 @@ public record TestPackages(Path directory) {
                               'Description: a' >root/DEBIAN/control
                             (cd root && find opt -type f -exec md5sum {} + >DEBIAN/md5sums)
                             %s
-                            dpkg-deb -Zgzip --build root package""";
+                            dpkg-deb -Zgzip --build root package\
+                            """;
                     case RPM ->
                             """
                             %s
@@ -69,7 +70,8 @@ public record TestPackages(Path directory) {
                             printf '%%s\\n' 'Name: trireme' 'Version: 1' 'Release: 1' 'Summary: a' 'License: a' 'AutoReqProv: no' \
                               '%%description' '%%install' 'cp -a %%{_topdir}/root/. %%{buildroot}' '%%files' /opt/trireme >"$top/spec"
                             rpmbuild -bb --quiet -D "_topdir $top" -D '__os_install_post %%{nil}' "$top/spec"
-                            mv "$top"/RPMS/*/*.rpm package""";
+                            mv "$top"/RPMS/*/*.rpm package\
+                            """;
                     case TARBALL -> "%s\ntar -C root/opt -czf package trireme";
                 };
         var result =

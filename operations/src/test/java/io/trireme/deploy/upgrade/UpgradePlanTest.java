@@ -41,11 +41,8 @@ final class UpgradePlanTest {
     private final Map<String, MachineFacts> facts = new TreeMap<>();
 
     UpgradePlanTest() {
-        MACHINES.forEach(
-                one ->
-                        facts.put(
-                                one.name(),
-                                new MachineFacts(Layout.DEB, "amd64", "old", false, 700)));
+        MACHINES.forEach(one ->
+                facts.put(one.name(), new MachineFacts(Layout.DEB, "amd64", "old", false, 700)));
     }
 
     Plan plan(int clusterVersion) {
@@ -83,18 +80,17 @@ final class UpgradePlanTest {
                 backup prepare& prepare& prepare& prepare& prepare prepare prepare prepare \
                 server lead check server check server check \
                 agent check agent check agent check agent check confirm confirm confirm \
-                install! install! install! install! raise-version!""",
+                install! install! install! install! raise-version!\
+                """,
                 plan(3).steps().stream()
-                        .map(
-                                step ->
-                                        step.task().action().replace("upgrade-", "")
-                                                + (step.task()
-                                                                .arguments()
-                                                                .containsKey(
-                                                                        UpgradeTasks.BACKGROUND)
-                                                        ? "&"
-                                                        : "")
-                                                + (step.irreversible() ? "!" : ""))
+                        .map(step ->
+                                step.task().action().replace("upgrade-", "")
+                                        + (step.task()
+                                                        .arguments()
+                                                        .containsKey(UpgradeTasks.BACKGROUND)
+                                                ? "&"
+                                                : "")
+                                        + (step.irreversible() ? "!" : ""))
                         .collect(Collectors.joining(" ")));
     }
 
@@ -166,10 +162,8 @@ final class UpgradePlanTest {
         plan.steps().stream()
                 .map(Step::task)
                 .filter(task -> task.action().equals(UpgradeTasks.PREPARE))
-                .forEach(
-                        task ->
-                                digests.put(
-                                        task.machine(), task.arguments().get(UpgradeTasks.SHA256)));
+                .forEach(task ->
+                        digests.put(task.machine(), task.arguments().get(UpgradeTasks.SHA256)));
         return digests;
     }
 
@@ -223,9 +217,10 @@ final class UpgradePlanTest {
     void requestWithOnePackageKeepsItsReleasedForm() {
         String released =
                 """
-    {"target":{"format":"DEB","sha256":"%s","bytes":104857600,"build":{"release":"0.4.0",\
-    "id":"new","architecture":"amd64","oldestVersion":3,"newestVersion":4}},\
-    "rollbackSeconds":30,"check":true}"""
+                {"target":{"format":"DEB","sha256":"%s","bytes":104857600,"build":{"release":"0.4.0",\
+                "id":"new","architecture":"amd64","oldestVersion":3,"newestVersion":4}},\
+                "rollbackSeconds":30,"check":true}\
+                """
                         .formatted("a".repeat(64));
 
         assertEquals(released, UPGRADE.toJson());

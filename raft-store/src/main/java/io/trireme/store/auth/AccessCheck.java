@@ -19,11 +19,10 @@ public record AccessCheck(AuthView view, Caller caller) {
 
     /** What root may do, and users of whom something holds. */
     public Optional<AuthRefusal> rootOr(Predicate<AuthUser> theirs) {
-        return refusal(
-                user ->
-                        user.root() || theirs.test(user)
-                                ? Optional.empty()
-                                : Optional.of(AuthRefusal.PERMISSION_DENIED));
+        return refusal(user ->
+                user.root() || theirs.test(user)
+                        ? Optional.empty()
+                        : Optional.of(AuthRefusal.PERMISSION_DENIED));
     }
 
     /**

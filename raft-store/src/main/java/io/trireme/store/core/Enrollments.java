@@ -18,11 +18,10 @@ public final class Enrollments {
     /** The folder that a member takes part with; empty if it never did. */
     public static Optional<UUID> folder(RowView rows, String member) {
         return rows.find(RowKeys.enrollment(member))
-                .map(
-                        value -> {
-                            ByteBuffer in = ByteBuffer.wrap(value.array());
-                            return new UUID(in.getLong(), in.getLong());
-                        });
+                .map(value -> {
+                    ByteBuffer in = ByteBuffer.wrap(value.array());
+                    return new UUID(in.getLong(), in.getLong());
+                });
     }
 
     /** False if the member takes part with another folder, which this one does not replace. */

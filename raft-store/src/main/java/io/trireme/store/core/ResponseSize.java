@@ -59,11 +59,10 @@ final class ResponseSize {
         if (range.equals(KeyRange.single(key)) && options.equals(RangeOptions.ALL)) {
             rows.find(RowKeys.live(key))
                     .map(row -> Version.decode(row).of(key))
-                    .ifPresent(
-                            entry -> {
-                                room.space().take(entry.sizeBytes());
-                                add(entry);
-                            });
+                    .ifPresent(entry -> {
+                        room.space().take(entry.sizeBytes());
+                        add(entry);
+                    });
         } else if (options.detail() != RangeOptions.Detail.COUNT) {
             new StateReader(rows, room.bytesMax(), room.space())
                     .read(range, options)

@@ -41,16 +41,12 @@ final class RetainedValues {
 
     private static boolean hasValues(TransactionOutcome outcome) {
         return outcome.results().stream()
-                .anyMatch(
-                        result ->
-                                switch (result) {
-                                    case OperationResult.Stored(var previous) ->
-                                            previous.isPresent();
-                                    case OperationResult.Deleted(_, var previous) ->
-                                            !previous.isEmpty();
-                                    case OperationResult.Got(var entries, _, _) ->
-                                            !entries.isEmpty();
-                                    case OperationResult.Nested(var inner) -> hasValues(inner);
-                                });
+                .anyMatch(result ->
+                        switch (result) {
+                            case OperationResult.Stored(var previous) -> previous.isPresent();
+                            case OperationResult.Deleted(_, var previous) -> !previous.isEmpty();
+                            case OperationResult.Got(var entries, _, _) -> !entries.isEmpty();
+                            case OperationResult.Nested(var inner) -> hasValues(inner);
+                        });
     }
 }

@@ -113,10 +113,9 @@ final class Access {
                         ? read(caller, transaction)
                         : writes(caller).commit(transaction);
         outcome.refusal()
-                .ifPresent(
-                        refusal -> {
-                            throw EtcdErrors.of(refusal);
-                        });
+                .ifPresent(refusal -> {
+                    throw EtcdErrors.of(refusal);
+                });
         return outcome;
     }
 

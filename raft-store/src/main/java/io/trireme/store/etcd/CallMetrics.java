@@ -111,12 +111,11 @@ public final class CallMetrics {
 
         private MethodCalls read() {
             var ended = new TreeMap<String, Long>();
-            handled.forEach(
-                    (code, count) -> {
-                        if (count.sum() > 0 || code == Status.Code.OK) {
-                            ended.put(text(code), count.sum());
-                        }
-                    });
+            handled.forEach((code, count) -> {
+                if (count.sum() > 0 || code == Status.Code.OK) {
+                    ended.put(text(code), count.sum());
+                }
+            });
             return new MethodCalls(
                     method.getServiceName(),
                     method.getBareMethodName(),
@@ -143,10 +142,8 @@ public final class CallMetrics {
             case CANCELLED -> "Canceled";
             default ->
                     Arrays.stream(code.name().split("_", -1))
-                            .map(
-                                    word ->
-                                            word.charAt(0)
-                                                    + word.substring(1).toLowerCase(Locale.ROOT))
+                            .map(word ->
+                                    word.charAt(0) + word.substring(1).toLowerCase(Locale.ROOT))
                             .collect(Collectors.joining());
         };
     }

@@ -63,14 +63,13 @@ final class HttpEndpoints {
             caller.accept(Response.error(HttpResponseStatus.TOO_MANY_REQUESTS));
             return;
         }
-        threads.execute(
-                () -> {
-                    try {
-                        caller.accept(respond(method, new QueryStringDecoder(uri)));
-                    } finally {
-                        slots.release();
-                    }
-                });
+        threads.execute(() -> {
+            try {
+                caller.accept(respond(method, new QueryStringDecoder(uri)));
+            } finally {
+                slots.release();
+            }
+        });
     }
 
     private Response respond(String method, QueryStringDecoder uri) {

@@ -118,14 +118,13 @@ final class KvCallDispatch implements ServerInterceptor, ServerCallExecutorSuppl
             Runnable task = Context.current().wrap(this::serveOrShed);
             var _ =
                     ticket.admitted()
-                            .thenAccept(
-                                    admitted -> {
-                                        if (admitted) {
-                                            start(task);
-                                        } else {
-                                            shed();
-                                        }
-                                    });
+                            .thenAccept(admitted -> {
+                                if (admitted) {
+                                    start(task);
+                                } else {
+                                    shed();
+                                }
+                            });
         }
 
         private void start(Runnable task) {
@@ -148,11 +147,10 @@ final class KvCallDispatch implements ServerInterceptor, ServerCallExecutorSuppl
                 if (running.shedIfAbandoned()) {
                     shed();
                 } else {
-                    running.call(
-                            () -> {
-                                serve();
-                                return null;
-                            });
+                    running.call(() -> {
+                        serve();
+                        return null;
+                    });
                 }
             }
         }

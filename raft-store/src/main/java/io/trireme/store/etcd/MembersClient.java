@@ -78,14 +78,13 @@ public final class MembersClient implements AutoCloseable {
     /** All members, as a quorum of them agrees. */
     public List<Listed> list() throws IOException {
         return listed(
-                call(
-                        () ->
-                                cluster()
-                                        .memberList(
-                                                MemberListRequest.newBuilder()
-                                                        .setLinearizable(true)
-                                                        .build())
-                                        .getMembersList()));
+                call(() ->
+                        cluster()
+                                .memberList(
+                                        MemberListRequest.newBuilder()
+                                                .setLinearizable(true)
+                                                .build())
+                                .getMembersList()));
     }
 
     /**
@@ -95,69 +94,59 @@ public final class MembersClient implements AutoCloseable {
      */
     public Listed add(String address, boolean learner, Duration patience) throws IOException {
         return one(
-                call(
-                        () ->
-                                cluster(patience)
-                                        .memberAdd(
-                                                MemberAddRequest.newBuilder()
-                                                        .addPeerURLs(PeerUrls.of(address))
-                                                        .setIsLearner(learner)
-                                                        .build())
-                                        .getMember()));
+                call(() ->
+                        cluster(patience)
+                                .memberAdd(
+                                        MemberAddRequest.newBuilder()
+                                                .addPeerURLs(PeerUrls.of(address))
+                                                .setIsLearner(learner)
+                                                .build())
+                                .getMember()));
     }
 
     /** Lets a learner vote. */
     public List<Listed> promote(long number) throws IOException {
         return listed(
-                call(
-                        () ->
-                                cluster()
-                                        .memberPromote(
-                                                MemberPromoteRequest.newBuilder()
-                                                        .setID(number)
-                                                        .build())
-                                        .getMembersList()));
+                call(() ->
+                        cluster()
+                                .memberPromote(
+                                        MemberPromoteRequest.newBuilder().setID(number).build())
+                                .getMembersList()));
     }
 
     /** Says where a member is reached from now on. */
     public List<Listed> update(long number, String address) throws IOException {
         return listed(
-                call(
-                        () ->
-                                cluster()
-                                        .memberUpdate(
-                                                MemberUpdateRequest.newBuilder()
-                                                        .setID(number)
-                                                        .addPeerURLs(PeerUrls.of(address))
-                                                        .build())
-                                        .getMembersList()));
+                call(() ->
+                        cluster()
+                                .memberUpdate(
+                                        MemberUpdateRequest.newBuilder()
+                                                .setID(number)
+                                                .addPeerURLs(PeerUrls.of(address))
+                                                .build())
+                                .getMembersList()));
     }
 
     /** Takes a member out for good. */
     public List<Listed> remove(long number) throws IOException {
         return listed(
-                call(
-                        () ->
-                                cluster()
-                                        .memberRemove(
-                                                MemberRemoveRequest.newBuilder()
-                                                        .setID(number)
-                                                        .build())
-                                        .getMembersList()));
+                call(() ->
+                        cluster()
+                                .memberRemove(
+                                        MemberRemoveRequest.newBuilder().setID(number).build())
+                                .getMembersList()));
     }
 
     /** Asks without the others, so also when there is no quorum. */
     public Standing standing() throws IOException {
-        return call(
-                () -> {
-                    StatusResponse status =
-                            maintenance().status(StatusRequest.getDefaultInstance());
-                    return new Standing(
-                            status.getHeader().getMemberId(),
-                            status.getRaftTerm(),
-                            status.getLeader(),
-                            status.getRaftAppliedIndex());
-                });
+        return call(() -> {
+            StatusResponse status = maintenance().status(StatusRequest.getDefaultInstance());
+            return new Standing(
+                    status.getHeader().getMemberId(),
+                    status.getRaftTerm(),
+                    status.getLeader(),
+                    status.getRaftAppliedIndex());
+        });
     }
 
     /**

@@ -34,14 +34,13 @@ final class TransactionResponses {
 
     private static boolean changes(TransactionOutcome outcome) {
         return outcome.results().stream()
-                .anyMatch(
-                        result ->
-                                switch (result) {
-                                    case OperationResult.Stored _ -> true;
-                                    case OperationResult.Deleted deleted -> deleted.count() > 0;
-                                    case OperationResult.Got _ -> false;
-                                    case OperationResult.Nested(var inner) -> changes(inner);
-                                });
+                .anyMatch(result ->
+                        switch (result) {
+                            case OperationResult.Stored _ -> true;
+                            case OperationResult.Deleted deleted -> deleted.count() > 0;
+                            case OperationResult.Got _ -> false;
+                            case OperationResult.Nested(var inner) -> changes(inner);
+                        });
     }
 
     private TxnResponse.Builder whole(TxnRequest request, TransactionOutcome outcome) {

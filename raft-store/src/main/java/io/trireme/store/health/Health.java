@@ -44,9 +44,7 @@ public record Health(
     public Optional<String> findYieldReason() {
         return findOwn()
                 .filter(_ -> othersCanServe)
-                .map(
-                        own ->
-                                "%s is unhealthy (%s); use another server"
-                                        .formatted(self, own.cause()));
+                .map(own ->
+                        "%s is unhealthy (%s); use another server".formatted(self, own.cause()));
     }
 }

@@ -275,13 +275,11 @@ public final class HealthModel {
      */
     private boolean hasGoodNetwork(String member) {
         return findReport(member)
-                .filter(
-                        report ->
-                                Stream.of(Signal.ROUND_TRIP, Signal.QUORUM_SILENCE)
-                                        .allMatch(
-                                                signal ->
-                                                        report.delays().getOrDefault(signal, 0L)
-                                                                < signal.limitMillis))
+                .filter(report ->
+                        Stream.of(Signal.ROUND_TRIP, Signal.QUORUM_SILENCE)
+                                .allMatch(signal ->
+                                        report.delays().getOrDefault(signal, 0L)
+                                                < signal.limitMillis))
                 .isPresent();
     }
 

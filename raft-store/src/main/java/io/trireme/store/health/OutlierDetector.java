@@ -46,10 +46,8 @@ final class OutlierDetector {
                 && others.replacements(stall).stream()
                                 .map(other -> other.delays().get(signal))
                                 // A member that has not measured a signal yet is no evidence.
-                                .filter(
-                                        theirs ->
-                                                theirs != null
-                                                        && theirs * signal.type.factor <= millis)
+                                .filter(theirs ->
+                                        theirs != null && theirs * signal.type.factor <= millis)
                                 .count()
                         >= others.quorum();
     }

@@ -7,10 +7,8 @@ record Voters(List<HealthReport> reports, int quorum) {
     /** A voter that is slow or on probation is still better than a stalled member. */
     List<HealthReport> replacements(boolean forStalled) {
         return reports.stream()
-                .filter(
-                        one ->
-                                one.symptom().isEmpty()
-                                        || (forStalled && !Signal.isStalled(one.delays())))
+                .filter(one ->
+                        one.symptom().isEmpty() || (forStalled && !Signal.isStalled(one.delays())))
                 .toList();
     }
 

@@ -315,13 +315,12 @@ public final class InMemoryStore implements Store {
             requireOpen();
             try (RowView view = rows.view()) {
                 return LeaseRows.find(view, id)
-                        .map(
-                                lease ->
-                                        new LeaseStatus(
-                                                id,
-                                                lease.ttlSeconds(),
-                                                lease.remainingSeconds(),
-                                                LeaseRows.keys(view, id)));
+                        .map(lease ->
+                                new LeaseStatus(
+                                        id,
+                                        lease.ttlSeconds(),
+                                        lease.remainingSeconds(),
+                                        LeaseRows.keys(view, id)));
             }
         }
 

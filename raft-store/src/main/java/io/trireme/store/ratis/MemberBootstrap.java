@@ -171,16 +171,15 @@ final class MemberBootstrap implements AutoCloseable {
         }
         admission
                 .silent()
-                .forEach(
-                        (peer, why) ->
-                                LOG.atWarn()
-                                        .addKeyValue("member", config.self())
-                                        .addKeyValue("peer", peer)
-                                        .addKeyValue("reason", why)
-                                        .log(
-                                                cluster == Cluster.EXISTS
-                                                        ? "data directory is empty; mount its disk if that is missing; waiting for a peer with data"
-                                                        : "data directory is empty; waiting for a peer before bootstrapping"));
+                .forEach((peer, why) ->
+                        LOG.atWarn()
+                                .addKeyValue("member", config.self())
+                                .addKeyValue("peer", peer)
+                                .addKeyValue("reason", why)
+                                .log(
+                                        cluster == Cluster.EXISTS
+                                                ? "data directory is empty; mount its disk if that is missing; waiting for a peer with data"
+                                                : "data directory is empty; waiting for a peer before bootstrapping"));
     }
 
     private MemberRefusedException refused(String why, boolean dataLost) {

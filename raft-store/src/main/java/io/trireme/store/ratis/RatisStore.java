@@ -236,12 +236,9 @@ public final class RatisStore implements Store {
                         () -> new Proposer(config.limits(), config.timeouts(), delivery, metrics));
         metrics.registry().gauge("store.proposals.waiting", () -> this::proposalsWaiting);
         this.readIndex =
-                new ByThreadKind<>(
-                        () ->
-                                new ReadIndex(
-                                        member.standings(),
-                                        member.channel().signal(),
-                                        config.timeouts()));
+                new ByThreadKind<>(() ->
+                        new ReadIndex(
+                                member.standings(), member.channel().signal(), config.timeouts()));
         comparison.proposeWith(this::submit);
         comparison.judgeBy(member::voters);
         this.backups =
@@ -283,10 +280,8 @@ public final class RatisStore implements Store {
         return pages.read(
                 request,
                 asked ->
-                        own.read(
-                                view ->
-                                        new StateReader(view, ANSWER_BYTES_MAX, space)
-                                                .range(asked)));
+                        own.read(view ->
+                                new StateReader(view, ANSWER_BYTES_MAX, space).range(asked)));
     }
 
     @Override

@@ -77,16 +77,14 @@ final class ReplicatedLeases implements Leases {
 
     @Override
     public Optional<LeaseStatus> find(LeaseId id) {
-        return reader.read(
-                view ->
-                        LeaseRows.find(view, id)
-                                .map(
-                                        lease ->
-                                                new LeaseStatus(
-                                                        id,
-                                                        lease.ttlSeconds(),
-                                                        clock.remainingSeconds(id),
-                                                        LeaseRows.keys(view, id))));
+        return reader.read(view ->
+                LeaseRows.find(view, id)
+                        .map(lease ->
+                                new LeaseStatus(
+                                        id,
+                                        lease.ttlSeconds(),
+                                        clock.remainingSeconds(id),
+                                        LeaseRows.keys(view, id))));
     }
 
     @Override

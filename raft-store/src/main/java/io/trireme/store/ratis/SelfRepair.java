@@ -208,12 +208,9 @@ final class SelfRepair {
         Duration interval = config.upkeep().repair().orElseThrow().interval();
         Optional<Instant> recent =
                 LastRepair.find(folder)
-                        .filter(
-                                last ->
-                                        Duration.between(last, clock.instant())
-                                                        .abs()
-                                                        .compareTo(interval)
-                                                < 0);
+                        .filter(last ->
+                                Duration.between(last, clock.instant()).abs().compareTo(interval)
+                                        < 0);
         if (recent.isPresent()) {
             throw new Abandoned(
                     "the last repair, at %s, is within self-repair-interval; check the disk"

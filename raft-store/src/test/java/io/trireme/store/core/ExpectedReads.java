@@ -26,21 +26,19 @@ final class ExpectedReads {
             return List.of();
         }
         List<KeyValue> chosen = new ArrayList<>(all);
-        chosen.removeIf(
-                entry ->
-                        outside(options.created(), entry.created())
-                                || outside(options.modified(), entry.modified()));
+        chosen.removeIf(entry ->
+                outside(options.created(), entry.created())
+                        || outside(options.modified(), entry.modified()));
         chosen.sort(options.sort().comparator());
         if (options.detail() == RangeOptions.Detail.KEYS) {
-            chosen.replaceAll(
-                    entry ->
-                            new KeyValue(
-                                    entry.key(),
-                                    Bytes.EMPTY,
-                                    entry.created(),
-                                    entry.modified(),
-                                    entry.version(),
-                                    entry.lease()));
+            chosen.replaceAll(entry ->
+                    new KeyValue(
+                            entry.key(),
+                            Bytes.EMPTY,
+                            entry.created(),
+                            entry.modified(),
+                            entry.version(),
+                            entry.lease()));
         }
         return chosen;
     }

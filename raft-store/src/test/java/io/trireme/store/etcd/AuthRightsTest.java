@@ -68,12 +68,11 @@ class AuthRightsTest extends DoorWithUsers {
         var otherwise = RequestOp.newBuilder().setRequestPut(put("z")).build();
         assertDenied(() -> mine.txn(TxnRequest.newBuilder().addFailure(otherwise).build()));
         var inner = TxnRequest.newBuilder().addFailure(otherwise);
-        assertDenied(
-                () ->
-                        mine.txn(
-                                TxnRequest.newBuilder()
-                                        .addSuccess(RequestOp.newBuilder().setRequestTxn(inner))
-                                        .build()));
+        assertDenied(() ->
+                mine.txn(
+                        TxnRequest.newBuilder()
+                                .addSuccess(RequestOp.newBuilder().setRequestTxn(inner))
+                                .build()));
         var shown =
                 RequestOp.newBuilder()
                         .setRequestDeleteRange(
@@ -130,12 +129,8 @@ class AuthRightsTest extends DoorWithUsers {
         var list = mine.alarm(AlarmRequest.getDefaultInstance());
         disarm.setAlarm(list.getAlarms(0).getAlarm()).setMemberID(list.getAlarms(0).getMemberID());
         assertDenied(() -> mine.alarm(disarm.build()));
-        assertDenied(
-                () ->
-                        mine.alarm(
-                                disarm.clone()
-                                        .setAction(AlarmRequest.AlarmAction.ACTIVATE)
-                                        .build()));
+        assertDenied(() ->
+                mine.alarm(disarm.clone().setAction(AlarmRequest.AlarmAction.ACTIVATE).build()));
         var root = MaintenanceGrpc.newBlockingStub(door.channel(token("root", "rootpw")));
         assertTrue(root.snapshot(SnapshotRequest.getDefaultInstance()).hasNext());
         root.alarm(disarm.build());

@@ -102,13 +102,12 @@ class AuthServiceTest extends DoorWithUsers {
         assertDenied(() -> mine.authDisable(AuthDisableRequest.getDefaultInstance()));
         assertNobody(() -> auth.userList(AuthUserListRequest.getDefaultInstance()));
         assertNobody(() -> addUser("x", "pw"));
-        assertDenied(
-                () ->
-                        mine.userChangePassword(
-                                AuthUserChangePasswordRequest.newBuilder()
-                                        .setName("u")
-                                        .setPassword("x")
-                                        .build()));
+        assertDenied(() ->
+                mine.userChangePassword(
+                        AuthUserChangePasswordRequest.newBuilder()
+                                .setName("u")
+                                .setPassword("x")
+                                .build()));
     }
 
     @Test

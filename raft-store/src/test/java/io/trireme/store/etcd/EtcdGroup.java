@@ -110,11 +110,10 @@ final class EtcdGroup implements AutoCloseable {
     void awaitCompacted(long revision) {
         await().atMost(Duration.ofSeconds(30))
                 .pollInterval(Duration.ofMillis(20))
-                .until(
-                        () ->
-                                ids().stream()
-                                        .map(id -> store(id).status().compactionFloor())
-                                        .allMatch(floor -> floor.value() >= revision));
+                .until(() ->
+                        ids().stream()
+                                .map(id -> store(id).status().compactionFloor())
+                                .allMatch(floor -> floor.value() >= revision));
     }
 
     /** What a client needs: the authority, a certificate of it and its key. */

@@ -203,20 +203,18 @@ class EtcdctlAuthIT {
             // The watch may begin after the first puts.
             var seen = new CompletableFuture<String>();
             Thread.ofVirtual()
-                    .start(
-                            () -> {
-                                try {
-                                    seen.complete(watch.line());
-                                } catch (IOException e) {
-                                    seen.completeExceptionally(e);
-                                }
-                            });
+                    .start(() -> {
+                        try {
+                            seen.complete(watch.line());
+                        } catch (IOException e) {
+                            seen.completeExceptionally(e);
+                        }
+                    });
             await().atMost(Duration.ofSeconds(30))
-                    .until(
-                            () -> {
-                                root.lines("put", "/w/a", "1");
-                                return seen.isDone();
-                            });
+                    .until(() -> {
+                        root.lines("put", "/w/a", "1");
+                        return seen.isDone();
+                    });
             assertEquals("PUT", seen.join());
             root.lines("role", "revoke-permission", "watcher", "--prefix", "/w/");
             root.lines("put", "/w/a", "secret");

@@ -252,11 +252,8 @@ class EtcdctlIT {
             var url = "https://127.0.0.1:" + door.address().getPort();
             var onLearner = Etcdctl.of(group, List.of(url));
             await().atMost(Duration.ofSeconds(60))
-                    .until(
-                            () ->
-                                    onLearner
-                                            .lines("get", "/learner/a", "--consistency=s")
-                                            .contains("1"));
+                    .until(() ->
+                            onLearner.lines("get", "/learner/a", "--consistency=s").contains("1"));
             String why = "etcdserver: rpc not supported for learner";
             onLearner.assertFails(why, "get", "/learner/a");
             onLearner.assertFails(why, "put", "/learner/a", "2");

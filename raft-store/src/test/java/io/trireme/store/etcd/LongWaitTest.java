@@ -33,15 +33,14 @@ class LongWaitTest {
     }
 
     private void whenItWaits(Runnable action) {
-        Thread.startVirtualThread(
-                () -> {
-                    try {
-                        waits.await();
-                    } catch (InterruptedException e) {
-                        throw new AssertionError(e);
-                    }
-                    action.run();
-                });
+        Thread.startVirtualThread(() -> {
+            try {
+                waits.await();
+            } catch (InterruptedException e) {
+                throw new AssertionError(e);
+            }
+            action.run();
+        });
     }
 
     @Test

@@ -141,19 +141,18 @@ class InMemoryStoreTest {
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             watch.reportProgressFrom(Revision.MAX);
             var taken =
-                    threads.submit(
-                            () -> {
-                                int count = 0;
-                                while (count < changes) {
-                                    var signal = watch.poll(Duration.ofSeconds(2));
-                                    var events = assertInstanceOf(Watch.Events.class, signal);
-                                    if (events.events().isEmpty()) {
-                                        return count;
-                                    }
-                                    count += events.events().size();
-                                }
+                    threads.submit(() -> {
+                        int count = 0;
+                        while (count < changes) {
+                            var signal = watch.poll(Duration.ofSeconds(2));
+                            var events = assertInstanceOf(Watch.Events.class, signal);
+                            if (events.events().isEmpty()) {
                                 return count;
-                            });
+                            }
+                            count += events.events().size();
+                        }
+                        return count;
+                    });
             for (int i = 0; i < changes; i++) {
                 put(A, "own");
                 put(B, "another's");

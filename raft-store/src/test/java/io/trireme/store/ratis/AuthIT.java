@@ -147,11 +147,10 @@ class AuthIT {
                     group.store(group.follower()),
                     new AuthChange.OfferTokenKey(Bytes.utf8("another")));
             group.open()
-                    .forEach(
-                            store ->
-                                    assertEquals(
-                                            Optional.of(Bytes.utf8("another")),
-                                            store.auth().current().tokenKey()));
+                    .forEach(store ->
+                            assertEquals(
+                                    Optional.of(Bytes.utf8("another")),
+                                    store.auth().current().tokenKey()));
         }
     }
 }

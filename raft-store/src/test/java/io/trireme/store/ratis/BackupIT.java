@@ -242,14 +242,13 @@ class BackupIT {
         Writer(RatisStore store) throws InterruptedException {
             thread =
                     Thread.ofVirtual()
-                            .start(
-                                    () -> {
-                                        for (int i = 0; !stop.get(); i++) {
-                                            Bytes key = Bytes.utf8("/during/" + i % 1_000);
-                                            store.commit(Transaction.put(key, Bytes.EMPTY));
-                                            begun.countDown();
-                                        }
-                                    });
+                            .start(() -> {
+                                for (int i = 0; !stop.get(); i++) {
+                                    Bytes key = Bytes.utf8("/during/" + i % 1_000);
+                                    store.commit(Transaction.put(key, Bytes.EMPTY));
+                                    begun.countDown();
+                                }
+                            });
             assertTrue(begun.await(30, TimeUnit.SECONDS));
         }
 

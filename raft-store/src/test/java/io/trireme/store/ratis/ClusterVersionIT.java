@@ -179,10 +179,8 @@ class ClusterVersionIT {
 
     private static void awaitCurrent(TestGroup group) {
         await().atMost(Duration.ofMinutes(1))
-                .until(
-                        () ->
-                                group.open().stream()
-                                        .allMatch(s -> s.clusterVersion().equals(CURRENT)));
+                .until(() ->
+                        group.open().stream().allMatch(s -> s.clusterVersion().equals(CURRENT)));
     }
 
     private static String format(TestGroup group, String id) throws IOException {

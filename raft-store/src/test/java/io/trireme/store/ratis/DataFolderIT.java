@@ -256,10 +256,9 @@ class DataFolderIT {
                 group.open().getFirst().commit(Transaction.put(KEY, value));
             }
             await().atMost(Duration.ofSeconds(60))
-                    .until(
-                            () ->
-                                    Stream.of(log.toFile().list())
-                                            .noneMatch(name -> name.startsWith("log_0-")));
+                    .until(() ->
+                            Stream.of(log.toFile().list())
+                                    .noneMatch(name -> name.startsWith("log_0-")));
         }
 
         try (var store = open(config)) {

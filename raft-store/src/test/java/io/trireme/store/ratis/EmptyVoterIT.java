@@ -85,14 +85,13 @@ class EmptyVoterIT {
 
     private void awaitEnrolled(String id) {
         Path file = group.dataFolder(id).resolve("enrollment");
-        until(
-                () -> {
-                    List<String> lines = Files.readAllLines(file);
-                    return lines.contains("takes part")
-                            && group.store(id)
-                                    .enrolled()
-                                    .equals(Optional.of(UUID.fromString(lines.getFirst())));
-                });
+        until(() -> {
+            List<String> lines = Files.readAllLines(file);
+            return lines.contains("takes part")
+                    && group.store(id)
+                            .enrolled()
+                            .equals(Optional.of(UUID.fromString(lines.getFirst())));
+        });
     }
 
     @Test
@@ -269,10 +268,8 @@ class EmptyVoterIT {
         assertChanged(() -> leader.members().add(candidate));
         group.takenIn(id);
         awaitEnrolled(id);
-        until(
-                () ->
-                        Files.readString(group.dataFolder(id).resolve("enrollment"))
-                                .contains("founds"));
+        until(() ->
+                Files.readString(group.dataFolder(id).resolve("enrollment")).contains("founds"));
         group.close(id);
     }
 

@@ -33,16 +33,12 @@ final class HungApplyIT {
             try {
                 await().atMost(LIMIT)
                         .ignoreExceptionsInstanceOf(StoreException.class)
-                        .until(
-                                () -> {
-                                    healthy.commit(PUT);
-                                    return group.open().stream()
-                                            .allMatch(
-                                                    store ->
-                                                            store.health()
-                                                                    .unhealthy()
-                                                                    .containsKey(sick));
-                                });
+                        .until(() -> {
+                            healthy.commit(PUT);
+                            return group.open().stream()
+                                    .allMatch(
+                                            store -> store.health().unhealthy().containsKey(sick));
+                        });
 
                 String successor =
                         await().atMost(LIMIT).until(group::awaitLeader, id -> !id.equals(sick));
@@ -55,10 +51,9 @@ final class HungApplyIT {
             }
 
             await().atMost(LIMIT)
-                    .until(
-                            () ->
-                                    group.store(group.awaitLeader()).moveLeadership(sick)
-                                            instanceof LeadershipOutcome.Moved);
+                    .until(() ->
+                            group.store(group.awaitLeader()).moveLeadership(sick)
+                                    instanceof LeadershipOutcome.Moved);
         }
     }
 

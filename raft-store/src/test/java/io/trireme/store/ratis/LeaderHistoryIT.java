@@ -21,21 +21,20 @@ final class LeaderHistoryIT {
         try (var group = new TestGroup(directory, StoreLimits.DEFAULT, 2).openAll()) {
             // A busy machine may hold an election of its own in between.
             await().atMost(Duration.ofSeconds(60))
-                    .untilAsserted(
-                            () -> {
-                                String leader = group.awaitLeader();
-                                String successor = group.follower();
-                                LeaderHistory history = group.store(successor).leaderHistory();
+                    .untilAsserted(() -> {
+                        String leader = group.awaitLeader();
+                        String successor = group.follower();
+                        LeaderHistory history = group.store(successor).leaderHistory();
 
-                                var _ = group.store(leader).moveLeadership(successor);
+                        var _ = group.store(leader).moveLeadership(successor);
 
-                                assertTrue(history.findContactAge().isPresent());
-                                assertEquals(
-                                        leader + " TRANSFER",
-                                        history.findEnding()
-                                                .map(end -> end.leader() + " " + end.cause())
-                                                .orElse(""));
-                            });
+                        assertTrue(history.findContactAge().isPresent());
+                        assertEquals(
+                                leader + " TRANSFER",
+                                history.findEnding()
+                                        .map(end -> end.leader() + " " + end.cause())
+                                        .orElse(""));
+                    });
         }
     }
 }

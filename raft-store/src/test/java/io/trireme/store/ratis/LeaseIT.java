@@ -58,11 +58,10 @@ class LeaseIT {
             long end = System.nanoTime() + Duration.ofSeconds(5).toNanos();
             await().atMost(Duration.ofSeconds(60))
                     .pollInterval(Duration.ofMillis(300))
-                    .until(
-                            () -> {
-                                granted(store.leases().renew(id));
-                                return System.nanoTime() > end;
-                            });
+                    .until(() -> {
+                        granted(store.leases().renew(id));
+                        return System.nanoTime() > end;
+                    });
             assertEquals(1, count(store));
             assertInstanceOf(LeaseOutcome.Ended.class, store.leases().revoke(id));
             assertEquals(0, count(store));

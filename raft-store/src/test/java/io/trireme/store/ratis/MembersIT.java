@@ -125,15 +125,12 @@ class MembersIT {
 
     /** All members agree on who they are. */
     private void awaitMembers(int voters, int learners) {
-        until(
-                () ->
-                        group.open().stream()
-                                .map(store -> store.members().all())
-                                .allMatch(
-                                        all ->
-                                                all.stream().filter(Member::learner).count()
-                                                                == learners
-                                                        && all.size() == voters + learners));
+        until(() ->
+                group.open().stream()
+                        .map(store -> store.members().all())
+                        .allMatch(all ->
+                                all.stream().filter(Member::learner).count() == learners
+                                        && all.size() == voters + learners));
     }
 
     private void promoteWhenInSync(String id) {
@@ -181,8 +178,8 @@ class MembersIT {
     }
 
     /**
-     * A leader of Ratis 3.3 keeps for how far a follower's log once reached, so a member that
-     * lost its data cannot just begin anew. Removed and added it does.
+     * A leader of Ratis 3.3 keeps for how far a follower's log once reached, so a member that lost
+     * its data cannot just begin anew. Removed and added it does.
      */
     @Test
     void aMemberThatLostItsDataIsReplacedUnderLoad() throws InterruptedException {
@@ -195,13 +192,12 @@ class MembersIT {
             for (int client = 0; client < 4; client++) {
                 int first = 1_000 + client * 100_000;
                 RatisStore store = survivors.get(client % 2);
-                clients.execute(
-                        () -> {
-                            for (int i = first; !stop.get(); i++) {
-                                put(store, i, i + 1);
-                                acknowledged.add(i);
-                            }
-                        });
+                clients.execute(() -> {
+                    for (int i = first; !stop.get(); i++) {
+                        put(store, i, i + 1);
+                        acknowledged.add(i);
+                    }
+                });
             }
             try {
                 group.close(lost);
@@ -381,10 +377,8 @@ class MembersIT {
         assertRefused(Refusal.NOT_ENOUGH_MEMBERS, leader().members().remove(group.awaitLeader()));
         put(leader(), 50, 60);
         // From one voter to two again, without learning first.
-        assertChanged(
-                () ->
-                        leader().members()
-                                .add(new Candidate(Optional.empty(), group.address(id), false)));
+        assertChanged(() ->
+                leader().members().add(new Candidate(Optional.empty(), group.address(id), false)));
         group.takenIn(id);
         put(group.store(id), 60, 70);
     }
@@ -452,13 +446,9 @@ class MembersIT {
         assertEquals(id, group.awaitLeader());
 
         try (var addresses = new MemberAddresses(group.config(id), members)) {
-            assertChanged(
-                    () ->
-                            addresses.update(
-                                    group.address(id),
-                                    Optional.empty(),
-                                    false,
-                                    Duration.ofSeconds(30)));
+            assertChanged(() ->
+                    addresses.update(
+                            group.address(id), Optional.empty(), false, Duration.ofSeconds(30)));
         }
 
         await().atMost(Duration.ofSeconds(60))

@@ -86,14 +86,10 @@ class OtherHistoryIT {
                         StoreUpkeep.DEFAULT.versionDelay(),
                         Optional.of(new StoreRepair(Duration.ZERO)));
         group = new TestGroup(folder, StoreLimits.DEFAULT, upkeep, 3).openAll();
-        until(
-                () ->
-                        group.ids().stream()
-                                .allMatch(
-                                        id ->
-                                                Enrollment.wasAccepted(
-                                                        DataFolder.existing(
-                                                                group.dataFolder(id)))));
+        until(() ->
+                group.ids().stream()
+                        .allMatch(id ->
+                                Enrollment.wasAccepted(DataFolder.existing(group.dataFolder(id)))));
         third = group.follower();
         majority = group.ids().stream().filter(id -> !id.equals(third)).toList();
         put("common", 1);

@@ -163,20 +163,17 @@ class RestartedMemberIT {
                         .toList();
         Path received =
                 synced.stream()
-                        .filter(
-                                path ->
-                                        path.toString()
-                                                .matches(".*/tmp/snapshot-[^/]*/checkpoint-[^/]*"))
+                        .filter(path ->
+                                path.toString().matches(".*/tmp/snapshot-[^/]*/checkpoint-[^/]*"))
                         .findFirst()
                         .orElseThrow(
                                 () -> new AssertionError("no received directory in " + synced));
         for (String file : List.of("CURRENT", "MANIFEST-\\d+", "OPTIONS-\\d+", "\\d+\\.sst")) {
             assertTrue(
                     synced.stream()
-                            .anyMatch(
-                                    path ->
-                                            path.getParent().equals(received)
-                                                    && path.getFileName().toString().matches(file)),
+                            .anyMatch(path ->
+                                    path.getParent().equals(received)
+                                            && path.getFileName().toString().matches(file)),
                     () -> file + " in " + synced);
         }
         Path parent = received.getParent().getParent().resolveSibling("sm");
@@ -195,13 +192,12 @@ class RestartedMemberIT {
             Path data = group.dataFolder(group.ids().getFirst());
             // The member deletes files during the walk.
             await().ignoreException(UncheckedIOException.class)
-                    .until(
-                            () -> {
-                                try (var files = Files.walk(data)) {
-                                    return files.map(path -> path.getFileName().toString())
-                                            .anyMatch(name -> name.matches("checkpoint-\\d.*"));
-                                }
-                            });
+                    .until(() -> {
+                        try (var files = Files.walk(data)) {
+                            return files.map(path -> path.getFileName().toString())
+                                    .anyMatch(name -> name.matches("checkpoint-\\d.*"));
+                        }
+                    });
         }
     }
 

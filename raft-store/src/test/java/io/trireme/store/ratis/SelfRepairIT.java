@@ -408,10 +408,9 @@ class SelfRepairIT {
 
     private List<Path> files() throws IOException {
         try (Stream<Path> files = Files.walk(data)) {
-            return files.filter(
-                            file ->
-                                    !file.endsWith("in_use.lock")
-                                            && !file.startsWith(data.resolve("native")))
+            return files.filter(file ->
+                            !file.endsWith("in_use.lock")
+                                    && !file.startsWith(data.resolve("native")))
                     .sorted()
                     .toList();
         }

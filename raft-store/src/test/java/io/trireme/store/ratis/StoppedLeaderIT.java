@@ -105,12 +105,9 @@ class StoppedLeaderIT {
         members.values().forEach(member -> assertEquals("open", member.answer()));
         // Processes that start together on a busy machine may need more than one election.
         members.values()
-                .forEach(
-                        member ->
-                                await().atMost(Duration.ofSeconds(60))
-                                        .until(
-                                                () -> member.ask("put start"),
-                                                StoppedLeaderIT::isOk));
+                .forEach(member ->
+                        await().atMost(Duration.ofSeconds(60))
+                                .until(() -> member.ask("put start"), StoppedLeaderIT::isOk));
     }
 
     private static Member start(String id) throws IOException {

@@ -77,10 +77,9 @@ class SurvivingMemberIT {
     /** The running member renames files, as after an election. */
     private static ConditionFactory awaitFiles() {
         return await().atMost(Duration.ofMinutes(1))
-                .ignoreExceptionsMatching(
-                        e ->
-                                e instanceof NoSuchFileException
-                                        || e.getCause() instanceof NoSuchFileException);
+                .ignoreExceptionsMatching(e ->
+                        e instanceof NoSuchFileException
+                                || e.getCause() instanceof NoSuchFileException);
     }
 
     private static boolean hasCheckpoint() throws IOException {
@@ -93,11 +92,10 @@ class SurvivingMemberIT {
     @BeforeEach
     void crash() {
         awaitFiles()
-                .untilAsserted(
-                        () -> {
-                            image = Files.createTempDirectory(folder, "image");
-                            copy(running, image);
-                        });
+                .untilAsserted(() -> {
+                    image = Files.createTempDirectory(folder, "image");
+                    copy(running, image);
+                });
     }
 
     @AfterAll

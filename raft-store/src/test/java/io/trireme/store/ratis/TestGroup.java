@@ -164,11 +164,10 @@ public final class TestGroup implements AutoCloseable {
         if (fresh) {
             await().atMost(Duration.ofSeconds(60))
                     .pollInterval(Duration.ofMillis(20))
-                    .until(
-                            () ->
-                                    open().stream()
-                                            .map(RatisStore::clusterVersion)
-                                            .allMatch(ClusterVersion.CURRENT::equals));
+                    .until(() ->
+                            open().stream()
+                                    .map(RatisStore::clusterVersion)
+                                    .allMatch(ClusterVersion.CURRENT::equals));
         }
         return this;
     }

@@ -111,14 +111,13 @@ final class Model {
 
     private EntryReply answerOnce(Entry entry) {
         return sessions.find(entry)
-                .orElseGet(
-                        () -> {
-                            List<CommandOutcome> outcomes =
-                                    entry.commands().stream().map(this::apply).toList();
-                            var reply = new EntryReply.Applied(outcomes);
-                            sessions.remember(entry, reply, entries);
-                            return reply;
-                        });
+                .orElseGet(() -> {
+                    List<CommandOutcome> outcomes =
+                            entry.commands().stream().map(this::apply).toList();
+                    var reply = new EntryReply.Applied(outcomes);
+                    sessions.remember(entry, reply, entries);
+                    return reply;
+                });
     }
 
     private CommandOutcome apply(Command command) {

@@ -85,10 +85,8 @@ final class ModelTransaction {
                 yield found.isEmpty()
                         ? relation.holds(Long.compare(0, operand))
                         : found.stream()
-                                .allMatch(
-                                        e ->
-                                                relation.holds(
-                                                        Long.compare(field(e, field), operand)));
+                                .allMatch(e ->
+                                        relation.holds(Long.compare(field(e, field), operand)));
             }
             case Compare.Value(var range, var relation, var operand) -> {
                 List<KeyValue> found = ModelHistory.in(before, range);

@@ -123,11 +123,10 @@ class SimulationDefectsTest {
                     @Override
                     public List<Entry> logged(int replica, List<Entry> group) {
                         return group.stream()
-                                .map(
-                                        entry ->
-                                                replica == 2 && entry.sequence() % 5 == 0
-                                                        ? empty(entry)
-                                                        : entry)
+                                .map(entry ->
+                                        replica == 2 && entry.sequence() % 5 == 0
+                                                ? empty(entry)
+                                                : entry)
                                 .toList();
                     }
                 });
@@ -168,12 +167,10 @@ class SimulationDefectsTest {
                     public Optional<PendingRows> compactionStep(RowView rows, int changesMax) {
                         Optional<PendingRows> step = Compaction.planStep(rows, changesMax);
                         // The count of freed bytes ends the row.
-                        step.ifPresent(
-                                changes -> {
-                                    byte[] row =
-                                            changes.find(RowKeys.COMPACTED).orElseThrow().array();
-                                    Arrays.fill(row, Long.BYTES, row.length, (byte) 0);
-                                });
+                        step.ifPresent(changes -> {
+                            byte[] row = changes.find(RowKeys.COMPACTED).orElseThrow().array();
+                            Arrays.fill(row, Long.BYTES, row.length, (byte) 0);
+                        });
                         return step;
                     }
                 });

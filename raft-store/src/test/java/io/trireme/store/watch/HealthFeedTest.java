@@ -21,11 +21,10 @@ final class HealthFeedTest {
     @Test
     void onlyASymptomEndsTheWait() throws Exception {
         var seen =
-                new FutureTask<>(
-                        () -> {
-                            feed.awaitSymptom();
-                            return feed.current();
-                        });
+                new FutureTask<>(() -> {
+                    feed.awaitSymptom();
+                    return feed.current();
+                });
         Thread sleeper = Thread.ofVirtual().start(seen);
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> sleeper.getState() == Thread.State.WAITING);

@@ -98,17 +98,15 @@ public final class RemoteCluster implements AdminClient.Connector, ServerDiscove
             addresses = named.servers();
         }
         var servers = new ArrayList<Server>();
-        apis.forEach(
-                (name, api) -> {
-                    var peer = new Endpoint.Peer(name, api.url());
-                    // Servers of 0.3.0 do not forward, so each must be in reach.
-                    Endpoint endpoint =
-                            response.headers().containsKey(AdminClient.SERVER_HEADER)
-                                    ? new Endpoint(
-                                            addresses, named.credentials(), Optional.of(peer))
-                                    : named.at(List.of(peer.address()));
-                    servers.add(new Server(name, api, endpoint, Optional.empty(), ""));
-                });
+        apis.forEach((name, api) -> {
+            var peer = new Endpoint.Peer(name, api.url());
+            // Servers of 0.3.0 do not forward, so each must be in reach.
+            Endpoint endpoint =
+                    response.headers().containsKey(AdminClient.SERVER_HEADER)
+                            ? new Endpoint(addresses, named.credentials(), Optional.of(peer))
+                            : named.at(List.of(peer.address()));
+            servers.add(new Server(name, api, endpoint, Optional.empty(), ""));
+        });
         return servers;
     }
 

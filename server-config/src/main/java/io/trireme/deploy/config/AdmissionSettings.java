@@ -23,15 +23,15 @@ public record AdmissionSettings(Optional<Path> file, boolean alwaysPullImages) {
     private static final Set<String> ALWAYS_ON =
             Set.of(
                     """
-            NamespaceLifecycle LimitRanger ServiceAccount NodeRestriction TaintNodesByCondition
-            PodSecurity Priority DefaultTolerationSeconds DefaultStorageClass
-            StorageObjectInUseProtection PodGroupProtection PersistentVolumeClaimResize RuntimeClass
-            CertificateApproval CertificateSigning ClusterTrustBundleAttest
-            CertificateSubjectRestriction DefaultIngressClass PodTopologyLabels
-            PodGroupWorkloadExists NodeDeclaredFeatureValidator JobValidation PodResizeValidator
-            MutatingAdmissionPolicy MutatingAdmissionWebhook ValidatingAdmissionPolicy
-            ValidatingAdmissionWebhook ResourceQuota
-            """
+                    NamespaceLifecycle LimitRanger ServiceAccount NodeRestriction TaintNodesByCondition
+                    PodSecurity Priority DefaultTolerationSeconds DefaultStorageClass
+                    StorageObjectInUseProtection PodGroupProtection PersistentVolumeClaimResize RuntimeClass
+                    CertificateApproval CertificateSigning ClusterTrustBundleAttest
+                    CertificateSubjectRestriction DefaultIngressClass PodTopologyLabels
+                    PodGroupWorkloadExists NodeDeclaredFeatureValidator JobValidation PodResizeValidator
+                    MutatingAdmissionPolicy MutatingAdmissionWebhook ValidatingAdmissionPolicy
+                    ValidatingAdmissionWebhook ResourceQuota
+                    """
                             .strip()
                             .split("\\s+", -1));
 

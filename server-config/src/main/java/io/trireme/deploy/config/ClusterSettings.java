@@ -63,11 +63,8 @@ public record ClusterSettings(SortedMap<String, Entry> entries) {
                 .distinct()
                 .sorted()
                 .filter(ConfigKeys::isSettable)
-                .filter(
-                        key ->
-                                !find(key)
-                                        .map(Entry::change)
-                                        .equals(other.find(key).map(Entry::change)))
+                .filter(key ->
+                        !find(key).map(Entry::change).equals(other.find(key).map(Entry::change)))
                 .toList();
     }
 
@@ -77,17 +74,16 @@ public record ClusterSettings(SortedMap<String, Entry> entries) {
      */
     SortedMap<String, String> values(Path directory) {
         var values = new TreeMap<String, String>();
-        entries.forEach(
-                (key, entry) -> {
-                    Path files = directory.toAbsolutePath().resolve(entry.change());
-                    if (ConfigKeys.namesFile(key)) {
-                        values.put(key, files.resolve(key).toString());
-                    } else if (key.equals(ARCHIVE_URL)) {
-                        values.put(key, archiveUrl(entry.value(), files));
-                    } else if (ConfigKeys.isSettable(key)) {
-                        values.put(key, entry.value());
-                    }
-                });
+        entries.forEach((key, entry) -> {
+            Path files = directory.toAbsolutePath().resolve(entry.change());
+            if (ConfigKeys.namesFile(key)) {
+                values.put(key, files.resolve(key).toString());
+            } else if (key.equals(ARCHIVE_URL)) {
+                values.put(key, archiveUrl(entry.value(), files));
+            } else if (ConfigKeys.isSettable(key)) {
+                values.put(key, entry.value());
+            }
+        });
         return values;
     }
 

@@ -71,11 +71,10 @@ public record ConfigSource(Path file, List<String> overrides) {
         settings.addClusterSettings(cluster.values(directory));
         ServerConfig config = ServerConfig.read(settings);
         SortedMap<String, SettingValue> values = settings.describe();
-        values.replaceAll(
-                (key, value) ->
-                        value.source().equals(SettingValue.CLUSTER)
-                                ? value.with(cluster.entries().get(key).value(), value.canonical())
-                                : value);
+        values.replaceAll((key, value) ->
+                value.source().equals(SettingValue.CLUSTER)
+                        ? value.with(cluster.entries().get(key).value(), value.canonical())
+                        : value);
         return new Loaded(this, config, cluster, values);
     }
 }

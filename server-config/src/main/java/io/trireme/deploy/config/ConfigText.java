@@ -100,12 +100,11 @@ public record ConfigText(Path file, String text) {
     /** Replaces the entry of a top-level key, or appends it. */
     public ConfigText put(String key, String entry) {
         return root().flatMap(root -> find(root, key))
-                .map(
-                        old ->
-                                splice(
-                                        offset(old.getKeyNode().getStartMark()),
-                                        end(old.getValueNode()),
-                                        entry))
+                .map(old ->
+                        splice(
+                                offset(old.getKeyNode().getStartMark()),
+                                end(old.getValueNode()),
+                                entry))
                 .orElseGet(() -> append(entry));
     }
 
@@ -119,14 +118,13 @@ public record ConfigText(Path file, String text) {
     /** Removes a top-level key with the rest of its last line, if it exists. */
     public ConfigText remove(String key) {
         return root().flatMap(root -> find(root, key))
-                .map(
-                        old -> {
-                            int newline = text.indexOf('\n', end(old.getValueNode()));
-                            return splice(
-                                    offset(old.getKeyNode().getStartMark()),
-                                    newline < 0 ? text.length() : newline + 1,
-                                    "");
-                        })
+                .map(old -> {
+                    int newline = text.indexOf('\n', end(old.getValueNode()));
+                    return splice(
+                            offset(old.getKeyNode().getStartMark()),
+                            newline < 0 ? text.length() : newline + 1,
+                            "");
+                })
                 .orElse(this);
     }
 
@@ -171,10 +169,9 @@ public record ConfigText(Path file, String text) {
     private static Optional<NodeTuple> find(Node parent, String key) {
         return parent instanceof MappingNode mapping
                 ? mapping.getValue().stream()
-                        .filter(
-                                entry ->
-                                        entry.getKeyNode() instanceof ScalarNode name
-                                                && name.getValue().equals(key))
+                        .filter(entry ->
+                                entry.getKeyNode() instanceof ScalarNode name
+                                        && name.getValue().equals(key))
                         .findFirst()
                 : Optional.empty();
     }

@@ -82,12 +82,11 @@ public final class DefaultRoute {
         return preferred(
                 columns(table.stream().skip(1))
                         .filter(line -> line[1].equals(ANY) && line[7].equals(ANY))
-                        .map(
-                                line ->
-                                        new Route(
-                                                line[0],
-                                                Long.parseLong(line[3], 16),
-                                                Long.parseLong(line[6]))));
+                        .map(line ->
+                                new Route(
+                                        line[0],
+                                        Long.parseLong(line[3], 16),
+                                        Long.parseLong(line[6]))));
     }
 
     /**
@@ -99,12 +98,11 @@ public final class DefaultRoute {
         return preferred(
                 columns(table.stream())
                         .filter(line -> line[0].equals(ANY_V6) && line[1].equals("00"))
-                        .map(
-                                line ->
-                                        new Route(
-                                                line[9],
-                                                Long.parseLong(line[8], 16),
-                                                Long.parseLong(line[5], 16))));
+                        .map(line ->
+                                new Route(
+                                        line[9],
+                                        Long.parseLong(line[8], 16),
+                                        Long.parseLong(line[5], 16))));
     }
 
     /** In hexadecimal. */

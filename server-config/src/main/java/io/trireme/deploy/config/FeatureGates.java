@@ -25,15 +25,13 @@ final class FeatureGates {
             }
             var gate =
                     FeatureGate.find(match.group(1))
-                            .orElseThrow(
-                                    () ->
-                                            new ConfigException(
-                                                    KEY
-                                                            + " names \""
-                                                            + match.group(1)
-                                                            + "\", but known gates are "
-                                                            + Arrays.toString(
-                                                                    FeatureGate.values())));
+                            .orElseThrow(() ->
+                                    new ConfigException(
+                                            KEY
+                                                    + " names \""
+                                                    + match.group(1)
+                                                    + "\", but known gates are "
+                                                    + Arrays.toString(FeatureGate.values())));
             if (match.group(2).equals("true")) {
                 on.add(gate);
             } else {

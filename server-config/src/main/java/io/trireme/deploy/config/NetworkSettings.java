@@ -45,12 +45,11 @@ final class NetworkSettings {
     private static PodNetworkMode podNetwork(Settings settings) {
         String text = settings.text("pod-network", PodNetworkMode.ROUTES.text());
         return PodNetworkMode.find(text)
-                .orElseThrow(
-                        () ->
-                                new ConfigException(
-                                        "pod-network is \""
-                                                + text
-                                                + "\", but must be routes, vxlan or wireguard"));
+                .orElseThrow(() ->
+                        new ConfigException(
+                                "pod-network is \""
+                                        + text
+                                        + "\", but must be routes, vxlan or wireguard"));
     }
 
     /** Without the controller, nodes would silently use plain routes. */

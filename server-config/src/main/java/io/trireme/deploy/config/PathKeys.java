@@ -21,11 +21,10 @@ public final class PathKeys {
      */
     public static SortedMap<String, String> withAbsolutePaths(Map<String, String> settings) {
         var resolved = new TreeMap<>(settings);
-        resolved.replaceAll(
-                (key, value) ->
-                        isPath(key, value.strip())
-                                ? Values.path(value.strip()).toAbsolutePath().toString()
-                                : value);
+        resolved.replaceAll((key, value) ->
+                isPath(key, value.strip())
+                        ? Values.path(value.strip()).toAbsolutePath().toString()
+                        : value);
         return resolved;
     }
 

@@ -48,21 +48,19 @@ public record RunningBuild(String running, String installed) {
     public static List<Problem> warnings(SortedMap<String, RunningBuild> servers) {
         var warnings = new ArrayList<Problem>();
         var byBuild = new TreeMap<String, List<String>>();
-        servers.forEach(
-                (name, build) -> {
-                    if (!build.running.isEmpty()) {
-                        byBuild.computeIfAbsent(build.running, _ -> new ArrayList<>()).add(name);
-                        if (!build.installed.isEmpty() && !build.installed.equals(build.running)) {
-                            warnings.add(
-                                    Problem.warning(
-                                            "build-not-running",
-                                            "%s runs build %s, but %s is installed there; restart it, unless you repeat an abandoned upgrade"
-                                                    .formatted(
-                                                            name, build.running, build.installed),
-                                            "trireme restart"));
-                        }
-                    }
-                });
+        servers.forEach((name, build) -> {
+            if (!build.running.isEmpty()) {
+                byBuild.computeIfAbsent(build.running, _ -> new ArrayList<>()).add(name);
+                if (!build.installed.isEmpty() && !build.installed.equals(build.running)) {
+                    warnings.add(
+                            Problem.warning(
+                                    "build-not-running",
+                                    "%s runs build %s, but %s is installed there; restart it, unless you repeat an abandoned upgrade"
+                                            .formatted(name, build.running, build.installed),
+                                    "trireme restart"));
+                }
+            }
+        });
         if (byBuild.keySet().stream().map(RunningBuild::commit).distinct().count() > 1) {
             warnings.add(mixedBuilds(byBuild));
         }

@@ -74,17 +74,13 @@ public final class Settings {
 
     /** Overrides the file, and not the command line. A value in brackets is a YAML list. */
     void addClusterSettings(Map<String, String> settings) {
-        settings.forEach(
-                (key, text) -> {
-                    if (!onCommandLine.containsKey(key)) {
-                        values.put(
-                                key,
-                                ConfigText.value(text).startsWith("[")
-                                        ? parseList(key, text)
-                                        : text);
-                        fromCluster.add(key);
-                    }
-                });
+        settings.forEach((key, text) -> {
+            if (!onCommandLine.containsKey(key)) {
+                values.put(
+                        key, ConfigText.value(text).startsWith("[") ? parseList(key, text) : text);
+                fromCluster.add(key);
+            }
+        });
     }
 
     private static Object parseList(String key, String text) {
@@ -187,12 +183,11 @@ public final class Settings {
         var own = new TreeMap<>(inFile);
         own.putAll(onCommandLine);
         var arguments = new TreeMap<String, String>();
-        own.forEach(
-                (key, value) -> {
-                    if (value != null && !(value instanceof Map) && !value.equals(List.of())) {
-                        arguments.put(key, asArgument(value));
-                    }
-                });
+        own.forEach((key, value) -> {
+            if (value != null && !(value instanceof Map) && !value.equals(List.of())) {
+                arguments.put(key, asArgument(value));
+            }
+        });
         return arguments;
     }
 
@@ -202,10 +197,9 @@ public final class Settings {
 
     public String requireText(String key) {
         return findText(key)
-                .orElseThrow(
-                        () ->
-                                new ConfigException(
-                                        source + ": " + key + " is missing; " + configuredKeys()));
+                .orElseThrow(() ->
+                        new ConfigException(
+                                source + ": " + key + " is missing; " + configuredKeys()));
     }
 
     private String configuredKeys() {
@@ -237,18 +231,17 @@ public final class Settings {
     public int number(String key, int preset, int min, int max) {
         int value =
                 findText(key)
-                        .map(
-                                text -> {
-                                    try {
-                                        int number = Integer.parseInt(text);
-                                        if (number >= min && number <= max) {
-                                            return number;
-                                        }
-                                    } catch (NumberFormatException _) {
-                                        // Answered below, with the limits.
-                                    }
-                                    throw wrong(key, "must be a number from " + min + " to " + max);
-                                })
+                        .map(text -> {
+                            try {
+                                int number = Integer.parseInt(text);
+                                if (number >= min && number <= max) {
+                                    return number;
+                                }
+                            } catch (NumberFormatException _) {
+                                // Answered below, with the limits.
+                            }
+                            throw wrong(key, "must be a number from " + min + " to " + max);
+                        })
                         .orElse(preset);
         return noted(key, value, preset, String::valueOf);
     }
@@ -326,12 +319,11 @@ public final class Settings {
                 Values.findBytes(text.get())
                         .filter(bytes -> bytes.compareTo(BigDecimal.valueOf(min)) >= 0)
                         .filter(bytes -> bytes.compareTo(BigDecimal.valueOf(max)) <= 0)
-                        .orElseThrow(
-                                () ->
-                                        wrong(
-                                                key,
-                                                "must be bytes such as 512MiB or 2GiB, from %d to %d"
-                                                        .formatted(min, max)))
+                        .orElseThrow(() ->
+                                wrong(
+                                        key,
+                                        "must be bytes such as 512MiB or 2GiB, from %d to %d"
+                                                .formatted(min, max)))
                         .longValue();
         return noted(key, value, preset, String::valueOf);
     }
@@ -368,17 +360,14 @@ public final class Settings {
             throw wrong(key, "must hold names with addresses of the form host:port");
         }
         var addresses = new TreeMap<String, HostPort>();
-        map.forEach(
-                (name, address) ->
-                        addresses.put(
-                                String.valueOf(name),
-                                HostPort.parse(String.valueOf(address))
-                                        .orElseThrow(
-                                                () ->
-                                                        wrong(
-                                                                key + "." + name,
-                                                                "must be an address of the form"
-                                                                        + " host:port"))));
+        map.forEach((name, address) ->
+                addresses.put(
+                        String.valueOf(name),
+                        HostPort.parse(String.valueOf(address))
+                                .orElseThrow(() ->
+                                        wrong(
+                                                key + "." + name,
+                                                "must be an address of the form" + " host:port"))));
         return addresses;
     }
 

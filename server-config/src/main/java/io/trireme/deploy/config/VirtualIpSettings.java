@@ -31,13 +31,12 @@ public record VirtualIpSettings(Optional<IpAddress> ip, boolean loadBalanced) {
     private static IpAddress parse(String text) {
         return IpAddress.findStrict(text)
                 .filter(IpAddress::isGlobalUnicast)
-                .orElseThrow(
-                        () ->
-                                new ConfigException(
-                                        KEY
-                                                + " is \""
-                                                + text
-                                                + "\", but must be an IP address of the servers' subnet, without a port or prefix length"));
+                .orElseThrow(() ->
+                        new ConfigException(
+                                KEY
+                                        + " is \""
+                                        + text
+                                        + "\", but must be an IP address of the servers' subnet, without a port or prefix length"));
     }
 
     /** In canonical form. */

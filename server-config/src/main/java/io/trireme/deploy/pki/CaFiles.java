@@ -120,24 +120,17 @@ public record CaFiles(Path pkiDir) {
         Optional<SharedSecrets> staged = findStaged(server);
         var files = new TreeMap<>(SharedSecrets.readPresent(pkiDir).files());
         staged.map(SharedSecrets::files)
-                .filter(
-                        next ->
-                                BUNDLES.stream()
-                                        .allMatch(
-                                                name ->
-                                                        files.getOrDefault(name, "")
-                                                                .contains(next.get(name))))
-                .ifPresent(
-                        next -> {
-                            KEYS.forEach(name -> files.put(name, next.get(name)));
-                            BUNDLES.forEach(
-                                    name ->
-                                            files.put(
-                                                    name,
-                                                    next.get(name)
-                                                            + files.get(name)
-                                                                    .replace(next.get(name), "")));
-                        });
+                .filter(next ->
+                        BUNDLES.stream()
+                                .allMatch(name ->
+                                        files.getOrDefault(name, "").contains(next.get(name))))
+                .ifPresent(next -> {
+                    KEYS.forEach(name -> files.put(name, next.get(name)));
+                    BUNDLES.forEach(name ->
+                            files.put(
+                                    name,
+                                    next.get(name) + files.get(name).replace(next.get(name), "")));
+                });
         return new SharedSecrets(files);
     }
 

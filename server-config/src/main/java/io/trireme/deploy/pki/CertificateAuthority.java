@@ -144,10 +144,9 @@ public final class CertificateAuthority {
                 bundle.stream()
                         .filter(one -> PemFiles.belongTogether(one, key))
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new ConfigException(
-                                                keyFile + " is not the key of " + certificateFile));
+                        .orElseThrow(() ->
+                                new ConfigException(
+                                        keyFile + " is not the key of " + certificateFile));
         if (!certificate.getNotAfter().toInstant().isAfter(now)) {
             throw new ConfigException(
                     "the CA "
@@ -358,10 +357,9 @@ public final class CertificateAuthority {
                     e);
         }
         return names.stream()
-                .filter(
-                        name ->
-                                name.get(0).equals(GeneralName.dNSName)
-                                        || name.get(0).equals(GeneralName.iPAddress))
+                .filter(name ->
+                        name.get(0).equals(GeneralName.dNSName)
+                                || name.get(0).equals(GeneralName.iPAddress))
                 .map(name -> canonical(String.valueOf(name.get(1))))
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
@@ -482,10 +480,8 @@ public final class CertificateAuthority {
 
     static GeneralName alternativeName(String address) {
         return findIp(address)
-                .map(
-                        ip ->
-                                new GeneralName(
-                                        GeneralName.iPAddress, new DEROctetString(ip.getAddress())))
+                .map(ip ->
+                        new GeneralName(GeneralName.iPAddress, new DEROctetString(ip.getAddress())))
                 .orElseGet(() -> new GeneralName(GeneralName.dNSName, address));
     }
 

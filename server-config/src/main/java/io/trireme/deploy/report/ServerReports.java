@@ -34,13 +34,12 @@ public record ServerReports(
     /** Includes unreachable servers. It is for what they have done, and never for their state. */
     public <T> SortedMap<String, T> readLastKnown(String pointer, Class<T> type) {
         var values = new TreeMap<String, T>();
-        byServer.forEach(
-                (server, report) -> {
-                    JsonNode field = report.at(pointer);
-                    if (!field.isMissingNode() && !field.isNull()) {
-                        values.put(server, JSON.treeToValue(field, type));
-                    }
-                });
+        byServer.forEach((server, report) -> {
+            JsonNode field = report.at(pointer);
+            if (!field.isMissingNode() && !field.isNull()) {
+                values.put(server, JSON.treeToValue(field, type));
+            }
+        });
         return values;
     }
 }

@@ -50,12 +50,12 @@ final class AdminClientTest {
     /** Prints its argument as the status, with the number of its runs in place of {@code #}. */
     private static final String PLUGIN =
             """
-        #!/bin/sh
-        cd "$(dirname "$0")"
-        printf '%s\\n' "$KUBERNETES_EXEC_INFO" >>runs
-        printf '{"kind":"ExecCredential","apiVersion":"%s","status":%s}' "$VERSION" "$1" |
-          sed "s/#/$(grep -c . runs)/"
-        """;
+            #!/bin/sh
+            cd "$(dirname "$0")"
+            printf '%s\\n' "$KUBERNETES_EXEC_INFO" >>runs
+            printf '{"kind":"ExecCredential","apiVersion":"%s","status":%s}' "$VERSION" "$1" |
+              sed "s/#/$(grep -c . runs)/"
+            """;
 
     @TempDir private static Path root;
     private static HttpsServer server;
@@ -127,12 +127,12 @@ final class AdminClientTest {
             delimiter = '|',
             textBlock =
                     """
-        ''                              | tokenFile: token                | Bearer saved
-        ''                              | token: t, exec: {command: none} | Bearer t
-        ''                              | token: t, as: ann               | ann
-        tls-server-name: kubernetes     | token: t                        | Bearer t
-        insecure-skip-tls-verify: false | token: t, as-groups: []         | Bearer t
-        """)
+                    ''                              | tokenFile: token                | Bearer saved
+                    ''                              | token: t, exec: {command: none} | Bearer t
+                    ''                              | token: t, as: ann               | ann
+                    tls-server-name: kubernetes     | token: t                        | Bearer t
+                    insecure-skip-tls-verify: false | token: t, as-groups: []         | Bearer t
+                    """)
     void fieldIsHonoured(String cluster, String user, String caller) throws Exception {
         assertEquals(caller, caller(endpoint(CA + ", " + cluster, user)));
     }
@@ -142,18 +142,18 @@ final class AdminClientTest {
             delimiter = '|',
             textBlock =
                     """
-        tls-server-name: other         | token: t                    | not valid for the tls-server-name other
-        '' | token: t, as: ann, as-groups: [a]                       | as-groups is not supported
-        '' | auth-provider: {name: oidc}                             | auth-provider is not supported
-        '' | ''                                                      | needs a client certificate, a token or
-        '' | token: "sec\\nret"                                      | characters that a header cannot carry
-        '' | exec: {apiVersion: @alpha1, command: sh}                | apiVersion must be
-        '' | exec: {apiVersion: @, command: sh}                      | interactiveMode must be
-        '' | exec: {apiVersion: @beta1, command: ./no, installHint: Get it} | Get it
-        '' | exec: {apiVersion: @beta1, command: sh, args: [-c, exit 3]}    | plugin sh exited with code 3
-        '' | exec: {apiVersion: @beta1, command: echo, args: [secret]}      | did not print JSON
-        '' | exec: {apiVersion: @beta1, command: echo, args: ["{}"]}        | did not print an ExecCredential
-        """)
+                    tls-server-name: other         | token: t                    | not valid for the tls-server-name other
+                    '' | token: t, as: ann, as-groups: [a]                       | as-groups is not supported
+                    '' | auth-provider: {name: oidc}                             | auth-provider is not supported
+                    '' | ''                                                      | needs a client certificate, a token or
+                    '' | token: "sec\\nret"                                      | characters that a header cannot carry
+                    '' | exec: {apiVersion: @alpha1, command: sh}                | apiVersion must be
+                    '' | exec: {apiVersion: @, command: sh}                      | interactiveMode must be
+                    '' | exec: {apiVersion: @beta1, command: ./no, installHint: Get it} | Get it
+                    '' | exec: {apiVersion: @beta1, command: sh, args: [-c, exit 3]}    | plugin sh exited with code 3
+                    '' | exec: {apiVersion: @beta1, command: echo, args: [secret]}      | did not print JSON
+                    '' | exec: {apiVersion: @beta1, command: echo, args: ["{}"]}        | did not print an ExecCredential
+                    """)
     void mistakeIsNamedAndNothingIsSent(String cluster, String user, String message) {
         assertFails(message, CA + ", " + cluster, user.replace("@", V1));
     }
@@ -244,11 +244,11 @@ final class AdminClientTest {
         URI url = entry.servers().getFirst();
         String document =
                 """
-    {"servers": [
-      {"name": "a", "reachable": true, "apiUrl": "%s"},
-      {"name": "b", "reachable": true, "apiUrl": "https://127.0.0.2:1"},
-      {"name": "c", "reachable": false, "apiUrl": "https://127.0.0.9:1", "peerAddress": "127.0.0.3:2"}]}
-    """
+                {"servers": [
+                  {"name": "a", "reachable": true, "apiUrl": "%s"},
+                  {"name": "b", "reachable": true, "apiUrl": "https://127.0.0.2:1"},
+                  {"name": "c", "reachable": false, "apiUrl": "https://127.0.0.9:1", "peerAddress": "127.0.0.3:2"}]}
+                """
                         .formatted(url);
         server.createContext(
                 "/trireme/v1/cluster",

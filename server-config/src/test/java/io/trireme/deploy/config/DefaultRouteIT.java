@@ -25,17 +25,17 @@ final class DefaultRouteIT {
     void primaryIpv4AndLowestLastingIpv6AddressAreChosen() throws Exception {
         String setup =
                 """
-        link add eth0 up type bridge
-        address add 192.0.2.5/32 dev eth0
-        address add 192.0.2.11/24 dev eth0
-        address add 192.0.2.200/24 dev eth0
-        address add 198.51.100.1/24 dev eth0 label eth0:1
-        address add 2001:db8::5/64 dev eth0 nodad preferred_lft 0
-        address add 2001:db8::11/64 dev eth0 nodad
-        address add 2001:db8::200/64 dev eth0 nodad
-        route add default via 192.0.2.1
-        route add default via 2001:db8::1
-        """;
+                link add eth0 up type bridge
+                address add 192.0.2.5/32 dev eth0
+                address add 192.0.2.11/24 dev eth0
+                address add 192.0.2.200/24 dev eth0
+                address add 198.51.100.1/24 dev eth0 label eth0:1
+                address add 2001:db8::5/64 dev eth0 nodad preferred_lft 0
+                address add 2001:db8::11/64 dev eth0 nodad
+                address add 2001:db8::200/64 dev eth0 nodad
+                route add default via 192.0.2.1
+                route add default via 2001:db8::1
+                """;
         var argv =
                 List.of(
                         "unshare",

@@ -64,13 +64,11 @@ final class ImageSourcesPlan {
         var reports = new TreeMap<String, SortedSet<String>>();
         neighbours
                 .filter(other -> isSibling(other, pod))
-                .forEach(
-                        other -> {
-                            for (String digest : reportedDigests(other, image)) {
-                                reports.computeIfAbsent(digest, _ -> new TreeSet<>())
-                                        .add(nodeOf(other));
-                            }
-                        });
+                .forEach(other -> {
+                    for (String digest : reportedDigests(other, image)) {
+                        reports.computeIfAbsent(digest, _ -> new TreeSet<>()).add(nodeOf(other));
+                    }
+                });
         if (reports.isEmpty()) {
             return new Denied(
                     "no other node has run it for a pod of this namespace with the same pull secrets");
@@ -100,14 +98,13 @@ final class ImageSourcesPlan {
             Stream<? extends JsonNode> nodes) {
         var digests = new TreeSet<String>();
         nodes.filter(node -> node.at("/metadata/labels").has(SERVER_LABEL))
-                .forEach(
-                        node -> {
-                            String name = text(node.at("/metadata/name"));
-                            digests.addAll(listedDigests(node, image));
-                            reports.keySet().stream()
-                                    .filter(digest -> reports.get(digest).contains(name))
-                                    .forEach(digests::add);
-                        });
+                .forEach(node -> {
+                    String name = text(node.at("/metadata/name"));
+                    digests.addAll(listedDigests(node, image));
+                    reports.keySet().stream()
+                            .filter(digest -> reports.get(digest).contains(name))
+                            .forEach(digests::add);
+                });
         return digests;
     }
 
@@ -120,11 +117,10 @@ final class ImageSourcesPlan {
                 && !Set.of("Succeeded", "Failed").contains(text(pod.at("/status/phase")))
                 && STATUS_FIELDS.keySet().stream()
                         .flatMap(field -> pod.path("spec").path(field).valueStream())
-                        .anyMatch(
-                                container ->
-                                        names(container.path("image"), image)
-                                                && text(container.path("imagePullPolicy"))
-                                                        .equals("IfNotPresent"));
+                        .anyMatch(container ->
+                                names(container.path("image"), image)
+                                        && text(container.path("imagePullPolicy"))
+                                                .equals("IfNotPresent"));
     }
 
     private static boolean isSibling(JsonNode other, JsonNode pod) {
@@ -150,11 +146,10 @@ final class ImageSourcesPlan {
         return STATUS_FIELDS.entrySet().stream()
                 .flatMap(fields -> statuses(pod, fields.getKey(), fields.getValue(), image))
                 // After a change of the spec, the status may still be that of the former image.
-                .filter(
-                        status ->
-                                pod.at("/metadata/generation").asLong(0) == 1
-                                        || names(status.path("image"), image)
-                                        || names(status.path("imageID"), image))
+                .filter(status ->
+                        pod.at("/metadata/generation").asLong(0) == 1
+                                || names(status.path("image"), image)
+                                || names(status.path("imageID"), image))
                 .flatMap(status -> findDigest(status.path("imageID"), image).stream())
                 .toList();
     }

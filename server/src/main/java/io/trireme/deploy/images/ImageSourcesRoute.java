@@ -127,10 +127,8 @@ public final class ImageSourcesRoute {
                 .map(IpAddress::canonical)
                 .filter(_ -> port > 0 && port <= 65535)
                 .findFirst()
-                .map(
-                        address ->
-                                new ImageSources.Peer(
-                                        text(node.at("/metadata/name")), address, port));
+                .map(address ->
+                        new ImageSources.Peer(text(node.at("/metadata/name")), address, port));
     }
 
     private static ApiStatusException unrelated(String caller) {

@@ -98,10 +98,9 @@ public record MonitoringRoutes(
         int port = advertised.orElse(advertise).port();
         return advertised
                 .filter(address -> !address.isEverywhere())
-                .or(
-                        () ->
-                                HostPort.parse(member.address())
-                                        .map(raft -> new HostPort(raft.host(), port)));
+                .or(() ->
+                        HostPort.parse(member.address())
+                                .map(raft -> new HostPort(raft.host(), port)));
     }
 
     /**

@@ -58,12 +58,10 @@ public final class BuiltInScheduler implements PodEvaluator, NodeLossEvaluator {
                 Optional.of(
                         settings.file()
                                 .map(BuiltInScheduler::read)
-                                .orElseGet(
-                                        () ->
-                                                SchedulerPolicy.of(
-                                                        DefaultPlugins.registry()
-                                                                .defaultProfile(
-                                                                        Profile.DEFAULT_NAME)))));
+                                .orElseGet(() ->
+                                        SchedulerPolicy.of(
+                                                DefaultPlugins.registry()
+                                                        .defaultProfile(Profile.DEFAULT_NAME)))));
     }
 
     private static SchedulerPolicy read(Path file) {
@@ -95,16 +93,15 @@ public final class BuiltInScheduler implements PodEvaluator, NodeLossEvaluator {
             RandomGenerator random,
             MetricRegistry registry) {
         running =
-                policy.map(
-                        one ->
-                                Scheduler.open(
-                                        SchedulerConfig.of(election).withPolicy(one),
-                                        client,
-                                        informers,
-                                        clock,
-                                        random,
-                                        registry,
-                                        metrics));
+                policy.map(one ->
+                        Scheduler.open(
+                                SchedulerConfig.of(election).withPolicy(one),
+                                client,
+                                informers,
+                                clock,
+                                random,
+                                registry,
+                                metrics));
         return running;
     }
 

@@ -43,11 +43,10 @@ record CachedFailover(ObjectReader objects, Supplier<List<Node>> nodes) {
     CachedFailover(ObjectReader objects) {
         this(
                 objects,
-                Suppliers.memoize(
-                        () ->
-                                objects.stream(NodeLossExplainer.NODES, "")
-                                        .map(CachedFailover::outline)
-                                        .toList()));
+                Suppliers.memoize(() ->
+                        objects.stream(NodeLossExplainer.NODES, "")
+                                .map(CachedFailover::outline)
+                                .toList()));
     }
 
     /** The names of the nodes that fence a pod. */
@@ -80,11 +79,9 @@ record CachedFailover(ObjectReader objects, Supplier<List<Node>> nodes) {
     /** Whether a replacement of the pod would wait for a volume's detach. */
     boolean hasExclusiveVolume(Pod pod) {
         return volumesOf(pod)
-                .anyMatch(
-                        volume ->
-                                VolumeProof.attachesToOneNode(
-                                        volume,
-                                        name -> findDriver(name).map(FencedVolumes::describe)));
+                .anyMatch(volume ->
+                        VolumeProof.attachesToOneNode(
+                                volume, name -> findDriver(name).map(FencedVolumes::describe)));
     }
 
     private static Node outline(ObjectNode tree) {

@@ -114,12 +114,11 @@ public final class ExplainRoute implements ApiHandler {
     private Explanation explainPod(int limit, User user, String namespace, String name)
             throws InterruptedException {
         require(user, PODS, namespace, name);
-        return inTurn(
-                () -> {
-                    Pod pod = find(PODS, namespace, name, Pod.class);
-                    return new Explainer(pod, evaluator.evaluate(pod), this::namespaceLabels)
-                            .explain(limit);
-                });
+        return inTurn(() -> {
+            Pod pod = find(PODS, namespace, name, Pod.class);
+            return new Explainer(pod, evaluator.evaluate(pod), this::namespaceLabels)
+                    .explain(limit);
+        });
     }
 
     private NodeLoss explainNode(User user, String name) throws InterruptedException {

@@ -68,14 +68,13 @@ public final class ExplanationText {
         var rows = new ArrayList<>(List.of(List.of("NODES", "ONLY REASON ON", "PLUGIN", "REASON")));
         explanation
                 .summary()
-                .forEach(
-                        reason ->
-                                rows.add(
-                                        List.of(
-                                                Integer.toString(reason.nodes()),
-                                                Integer.toString(reason.onlyReasonOn()),
-                                                reason.plugin(),
-                                                reason.reason())));
+                .forEach(reason ->
+                        rows.add(
+                                List.of(
+                                        Integer.toString(reason.nodes()),
+                                        Integer.toString(reason.onlyReasonOn()),
+                                        reason.plugin(),
+                                        reason.reason())));
         return StatusTable.table(rows);
     }
 
@@ -88,11 +87,10 @@ public final class ExplanationText {
                     Stream.concat(
                                     Stream.of(node.name(), Long.toString(node.score())),
                                     plugins.stream()
-                                            .map(
-                                                    plugin ->
-                                                            node.scores()
-                                                                    .getOrDefault(plugin, 0L)
-                                                                    .toString()))
+                                            .map(plugin ->
+                                                    node.scores()
+                                                            .getOrDefault(plugin, 0L)
+                                                            .toString()))
                             .toList());
         }
         return StatusTable.table(rows);

@@ -150,12 +150,11 @@ public final class NodeLossExplainer {
         boolean pinned =
                 Owners.controllerOf(one.pod())
                         .filter(owner -> WITH_POD_TEMPLATE.containsKey(owner.getKind()))
-                        .flatMap(
-                                owner ->
-                                        objects.find(
-                                                WITH_POD_TEMPLATE.get(owner.getKind()),
-                                                namespace,
-                                                owner.getName()))
+                        .flatMap(owner ->
+                                objects.find(
+                                        WITH_POD_TEMPLATE.get(owner.getKind()),
+                                        namespace,
+                                        owner.getName()))
                         .map(owner -> owner.at("/spec/template/spec/nodeName").asString(""))
                         .filter(node::equals)
                         .isPresent();
@@ -191,21 +190,17 @@ public final class NodeLossExplainer {
                                         Collectors.groupingBy(
                                                 pod -> pod.getMetadata().getNamespace())));
         var lost = new ArrayList<LostService>();
-        byNamespace.forEach(
-                (namespace, local) -> {
-                    Set<String> names =
-                            objects.stream(SERVICES, namespace)
-                                    .filter(
-                                            one ->
-                                                    local.stream()
-                                                            .anyMatch(pod -> maySelect(one, pod)))
-                                    .map(service -> service.at("/metadata/name").asString(""))
-                                    .collect(Collectors.toSet());
-                    var endpoints = new ServiceEndpointCounts(node, addresses);
-                    objects.labelled(SLICES, namespace, ServiceEndpointCounts.SERVICE_LABEL, names)
-                            .forEach(endpoints::add);
-                    lost.addAll(endpoints.lost(namespace));
-                });
+        byNamespace.forEach((namespace, local) -> {
+            Set<String> names =
+                    objects.stream(SERVICES, namespace)
+                            .filter(one -> local.stream().anyMatch(pod -> maySelect(one, pod)))
+                            .map(service -> service.at("/metadata/name").asString(""))
+                            .collect(Collectors.toSet());
+            var endpoints = new ServiceEndpointCounts(node, addresses);
+            objects.labelled(SLICES, namespace, ServiceEndpointCounts.SERVICE_LABEL, names)
+                    .forEach(endpoints::add);
+            lost.addAll(endpoints.lost(namespace));
+        });
         return lost;
     }
 

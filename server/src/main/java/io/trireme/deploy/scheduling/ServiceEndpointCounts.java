@@ -55,10 +55,8 @@ final class ServiceEndpointCounts {
     List<LostService> lost(String namespace) {
         return endpointsHere.entrySet().stream()
                 .filter(service -> !readyElsewhere.contains(service.getKey()))
-                .map(
-                        service ->
-                                new LostService(
-                                        namespace, service.getKey(), service.getValue().size()))
+                .map(service ->
+                        new LostService(namespace, service.getKey(), service.getValue().size()))
                 .toList();
     }
 }

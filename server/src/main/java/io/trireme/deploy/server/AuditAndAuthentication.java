@@ -27,13 +27,12 @@ final class AuditAndAuthentication {
                 settings.policyFile(),
                 settings.log().map(file -> log(file, settings)),
                 settings.webhookConfig()
-                        .map(
-                                file ->
-                                        new AuditConfig.Webhook(
-                                                file,
-                                                settings.webhookBatchSize(),
-                                                settings.webhookBatchWait(),
-                                                settings.webhookInitialBackoff())));
+                        .map(file ->
+                                new AuditConfig.Webhook(
+                                        file,
+                                        settings.webhookBatchSize(),
+                                        settings.webhookBatchWait(),
+                                        settings.webhookInitialBackoff())));
     }
 
     private static AuditConfig.Log log(Path file, AuditSettings settings) {
@@ -50,11 +49,10 @@ final class AuditAndAuthentication {
         return new AuthenticationConfig(
                 settings.configFile(),
                 settings.webhookConfig()
-                        .map(
-                                file ->
-                                        new AuthenticationConfig.Webhook(
-                                                file,
-                                                settings.webhookVersion(),
-                                                settings.webhookCacheTtl())));
+                        .map(file ->
+                                new AuthenticationConfig.Webhook(
+                                        file,
+                                        settings.webhookVersion(),
+                                        settings.webhookCacheTtl())));
     }
 }

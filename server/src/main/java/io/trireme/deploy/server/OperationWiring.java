@@ -172,15 +172,14 @@ final class OperationWiring implements StatusSource {
     public void addToCluster(ObjectNode cluster, ServerReports servers) {
         operations
                 .findStatus()
-                .ifPresent(
-                        status -> {
-                            ObjectNode operation = JsonMapper.shared().valueToTree(status);
-                            cluster.set(
-                                    "operation",
-                                    operation
-                                            .put("active", status.progress().phase().active())
-                                            .put("text", status.describe()));
-                        });
+                .ifPresent(status -> {
+                    ObjectNode operation = JsonMapper.shared().valueToTree(status);
+                    cluster.set(
+                            "operation",
+                            operation
+                                    .put("active", status.progress().phase().active())
+                                    .put("text", status.describe()));
+                });
     }
 
     ApiHandler before(ApiHandler others) {

@@ -144,12 +144,8 @@ final class PeerForwarding {
                 members.all().stream()
                         .filter(one -> one.id().equals(server))
                         .findAny()
-                        .orElseThrow(
-                                () ->
-                                        failure(
-                                                404,
-                                                "NotFound",
-                                                "the cluster has no server " + server));
+                        .orElseThrow(() ->
+                                failure(404, "NotFound", "the cluster has no server " + server));
         HostPort peer =
                 HostPort.parse(member.address())
                         .orElseThrow(() -> new IOException("its address is unknown"));

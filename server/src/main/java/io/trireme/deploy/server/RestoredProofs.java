@@ -108,11 +108,10 @@ final class RestoredProofs {
         Optional<CsiVolumeId> volume =
                 storage.read(Bytes.utf8(VOLUMES + source))
                         .flatMap(found -> found.tree().path("spec").optional("csi"))
-                        .map(
-                                csi ->
-                                        new CsiVolumeId(
-                                                csi.path("driver").asString(""),
-                                                csi.path("volumeHandle").asString("")));
+                        .map(csi ->
+                                new CsiVolumeId(
+                                        csi.path("driver").asString(""),
+                                        csi.path("volumeHandle").asString("")));
         update(
                 NODES + attachment.at("/spec/nodeName").asString(""),
                 node -> {

@@ -201,11 +201,10 @@ public final class Server implements AutoCloseable {
         sources.add(archive.metrics());
         config.etcd()
                 .map(door -> parts.add(EtcdServer.open(etcdConfig(config, door), store)))
-                .ifPresent(
-                        etcd -> {
-                            sources.add(new EtcdCallMetrics(etcd.metrics()));
-                            certificates.onChange(config.etcdCertificate(), etcd::reloadTls);
-                        });
+                .ifPresent(etcd -> {
+                    sources.add(new EtcdCallMetrics(etcd.metrics()));
+                    certificates.onChange(config.etcdCertificate(), etcd::reloadTls);
+                });
 
         var resources =
                 parts.add(
@@ -361,10 +360,8 @@ public final class Server implements AutoCloseable {
         var roles =
                 new Roles.Parts(
                         config,
-                        controllerConfig.compactingNodeClaimsIf(
-                                () ->
-                                        store.clusterVersion()
-                                                .isAtLeast(ClusterVersion.REVOKED_NODES)),
+                        controllerConfig.compactingNodeClaimsIf(() ->
+                                store.clusterVersion().isAtLeast(ClusterVersion.REVOKED_NODES)),
                         store.members(),
                         store::ping,
                         store.healthFeed(),

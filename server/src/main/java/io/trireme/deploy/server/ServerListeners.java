@@ -27,12 +27,11 @@ final class ServerListeners {
                 .findText()
                 .ifPresent(ip -> listeners.add(new HostPort(ip, config.apiBind().port())));
         return listeners.stream()
-                .flatMap(
-                        listener ->
-                                Stream.concat(Stream.of(listener.host()), endpoint.stream())
-                                        .flatMap(host -> IpAddress.find(host).stream())
-                                        .filter(IpAddress::isGlobalUnicast)
-                                        .map(ip -> ip.canonical() + "/" + listener.port()))
+                .flatMap(listener ->
+                        Stream.concat(Stream.of(listener.host()), endpoint.stream())
+                                .flatMap(host -> IpAddress.find(host).stream())
+                                .filter(IpAddress::isGlobalUnicast)
+                                .map(ip -> ip.canonical() + "/" + listener.port()))
                 .distinct()
                 .toList();
     }

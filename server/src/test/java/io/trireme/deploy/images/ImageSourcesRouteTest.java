@@ -83,10 +83,10 @@ final class ImageSourcesRouteTest implements ObjectReader {
         return put(
                 "pods/" + key,
                 """
-    {`metadata`:{`generation`:1},
-     `spec`:{`nodeName`:`%s`,`containers`:[{`name`:`c`,`image`:`%s`,`imagePullPolicy`:`IfNotPresent`}]},
-     `status`:{`containerStatuses`:[{`name`:`c`,`image`:`%s:1`,`imageID`:`%3$s@%s`}]}}
-    """
+                {`metadata`:{`generation`:1},
+                 `spec`:{`nodeName`:`%s`,`containers`:[{`name`:`c`,`image`:`%s`,`imagePullPolicy`:`IfNotPresent`}]},
+                 `status`:{`containerStatuses`:[{`name`:`c`,`image`:`%s:1`,`imageID`:`%3$s@%s`}]}}
+                """
                         .formatted(node, image, NAME, digest));
     }
 

@@ -49,12 +49,11 @@ final class HealthWatchTest {
 
     @Test
     void standbyTakesTheLeaseThatAnUnhealthyLeaderCannotRelease() {
-        server.intercept(
-                call -> {
-                    if (!unhealthy.isEmpty() && call.headers().get("user-agent").equals("s1")) {
-                        throw ApiUnreachableException.withoutEffect("the disk is stalled", null);
-                    }
-                });
+        server.intercept(call -> {
+            if (!unhealthy.isEmpty() && call.headers().get("user-agent").equals("s1")) {
+                throw ApiUnreachableException.withoutEffect("the disk is stalled", null);
+            }
+        });
         try (var first = open("s1")) {
             await().atMost(LIMIT).until(() -> first.leadership().leading());
             try (var second = open("s2")) {
@@ -62,10 +61,8 @@ final class HealthWatchTest {
                 publish();
 
                 await().atMost(LIMIT)
-                        .until(
-                                () ->
-                                        second.leadership().leading()
-                                                && !first.leadership().leading());
+                        .until(() ->
+                                second.leadership().leading() && !first.leadership().leading());
                 assertEquals(
                         Optional.of(TakeoverCause.UNHEALTHY),
                         TakeoverCause.find(server.stored(Lease.class).getFirst()));

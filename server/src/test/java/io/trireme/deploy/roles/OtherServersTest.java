@@ -102,14 +102,13 @@ class OtherServersTest {
                                 _ -> new CompletableFuture<>()));
         thread =
                 Thread.ofVirtual()
-                        .start(
-                                () -> {
-                                    try {
-                                        others.awaitEnd(server);
-                                        ended.countDown();
-                                    } catch (InterruptedException _) {
-                                        // The test is over.
-                                    }
-                                });
+                        .start(() -> {
+                            try {
+                                others.awaitEnd(server);
+                                ended.countDown();
+                            } catch (InterruptedException _) {
+                                // The test is over.
+                            }
+                        });
     }
 }

@@ -70,27 +70,27 @@ final class RolesTest {
             create(
                     "serviceaccounts",
                     """
-                {"metadata": {"name": "runner"}}""");
+                    {"metadata": {"name": "runner"}}\
+                    """);
             create(
                     "configmaps",
                     """
-                {"metadata": {"name": "counted"}, "data": {"k": "v"}}""");
+                    {"metadata": {"name": "counted"}, "data": {"k": "v"}}\
+                    """);
             create(
                     "pods",
                     """
-                {"metadata": {"name": "counted"},
-                 "spec": {"serviceAccountName": "runner", "containers": [{"name": "c", "image": "i"}]}}""");
+                    {"metadata": {"name": "counted"},
+                     "spec": {"serviceAccountName": "runner", "containers": [{"name": "c", "image": "i"}]}}\
+                    """);
 
             try (var roles = open(directory)) {
                 await().atMost(LIMIT)
-                        .until(
-                                () ->
-                                        !roles.isLoading()
-                                                && received.stream()
-                                                        .anyMatch(
-                                                                copy ->
-                                                                        copy.endsWith(
-                                                                                "PartialObjectMetadata")));
+                        .until(() ->
+                                !roles.isLoading()
+                                        && received.stream()
+                                                .anyMatch(copy ->
+                                                        copy.endsWith("PartialObjectMetadata")));
             }
         }
 
@@ -180,9 +180,8 @@ final class RolesTest {
             line.map(Json::parse)
                     .filter(event -> event.path("type").asString("").equals("ADDED"))
                     .filter(event -> event.at("/object/metadata/name").asString("").equals(NAME))
-                    .ifPresent(
-                            event ->
-                                    received.add(path + " " + event.at("/object/kind").asString()));
+                    .ifPresent(event ->
+                            received.add(path + " " + event.at("/object/kind").asString()));
             return line;
         }
 

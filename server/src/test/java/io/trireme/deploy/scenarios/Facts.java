@@ -108,17 +108,14 @@ record Facts(
             SortedSet<String> expected, SortedSet<String> actual, Placeholders placeholders) {
         var missing =
                 expected.stream()
-                        .filter(
-                                line ->
-                                        actual.stream()
-                                                .noneMatch(one -> placeholders.matches(line, one)))
+                        .filter(line ->
+                                actual.stream().noneMatch(one -> placeholders.matches(line, one)))
                         .toList();
         var surplus =
                 actual.stream()
-                        .filter(
-                                one ->
-                                        expected.stream()
-                                                .noneMatch(line -> placeholders.matches(line, one)))
+                        .filter(one ->
+                                expected.stream()
+                                        .noneMatch(line -> placeholders.matches(line, one)))
                         .toList();
         return Stream.concat(
                         missing.stream().map(line -> "missing: " + line),

@@ -77,11 +77,10 @@ final class FakeKubelet implements AutoCloseable {
         var kubelet = new FakeKubelet(client, clock, random, metrics);
         kubelet.pods.addHandler(new Enqueue<>(kubelet.podQueue::add));
         kubelet.nodes.addHandler(
-                new Enqueue<>(
-                        node -> {
-                            kubelet.nodeQueue.add(node);
-                            kubelet.podsOf(node.name()).forEach(kubelet.podQueue::add);
-                        }));
+                new Enqueue<>(node -> {
+                    kubelet.nodeQueue.add(node);
+                    kubelet.podsOf(node.name()).forEach(kubelet.podQueue::add);
+                }));
         kubelet.informers.start();
         kubelet.podLoop.start();
         kubelet.nodeLoop.start();
@@ -138,13 +137,12 @@ final class FakeKubelet implements AutoCloseable {
         var lease = leases.find(LEASES, node);
         var renewed =
                 lease.map(LeaseBuilder::new)
-                        .orElseGet(
-                                () ->
-                                        new LeaseBuilder()
-                                                .withNewMetadata()
-                                                .withNamespace(LEASES)
-                                                .withName(node)
-                                                .endMetadata())
+                        .orElseGet(() ->
+                                new LeaseBuilder()
+                                        .withNewMetadata()
+                                        .withNamespace(LEASES)
+                                        .withName(node)
+                                        .endMetadata())
                         .editOrNewSpec()
                         .withHolderIdentity(node)
                         .withLeaseDurationSeconds(40)

@@ -57,14 +57,11 @@ final class FakeNode {
     static boolean saysSo(Node node) {
         var said = node.getStatus().getConditions();
         return conditions(node, Instant.EPOCH).stream()
-                .allMatch(
-                        one ->
-                                said.stream()
-                                        .anyMatch(
-                                                now ->
-                                                        now.getType().equals(one.getType())
-                                                                && now.getStatus()
-                                                                        .equals(one.getStatus())));
+                .allMatch(one ->
+                        said.stream()
+                                .anyMatch(now ->
+                                        now.getType().equals(one.getType())
+                                                && now.getStatus().equals(one.getStatus())));
     }
 
     static NodeStatus status(Node node, Instant now) {

@@ -119,10 +119,8 @@ final class Names {
     String fillKnown(String recorded) {
         return PLACEHOLDER
                 .matcher(recorded)
-                .replaceAll(
-                        one ->
-                                Matcher.quoteReplacement(
-                                        known.getOrDefault(one.group(), one.group())));
+                .replaceAll(one ->
+                        Matcher.quoteReplacement(known.getOrDefault(one.group(), one.group())));
     }
 
     /** One that no request named before; on the recorded node if there is one. */

@@ -151,13 +151,12 @@ final class OverloadedServerTest {
     }
 
     private void awaitReady(String namespace, int replicas) {
-        soon().untilAsserted(
-                        () -> {
-                            assertEquals(replicas, readyReplicas(namespace), "readyReplicas");
-                            List<Pod> pods = pods(namespace);
-                            assertEquals(replicas, pods.size(), "pods");
-                            assertTrue(pods.stream().allMatch(this::isReady), "all pods are ready");
-                        });
+        soon().untilAsserted(() -> {
+            assertEquals(replicas, readyReplicas(namespace), "readyReplicas");
+            List<Pod> pods = pods(namespace);
+            assertEquals(replicas, pods.size(), "pods");
+            assertTrue(pods.stream().allMatch(this::isReady), "all pods are ready");
+        });
     }
 
     private int readyReplicas(String namespace) throws InterruptedException {

@@ -41,11 +41,9 @@ record PodPlacement(
     private static String text(Optional<PodCondition> condition) {
         return condition
                 .filter(one -> one.getReason() != null)
-                .map(
-                        one ->
-                                "%s reason=%s message=\"%s\""
-                                        .formatted(
-                                                one.getStatus(), one.getReason(), one.getMessage()))
+                .map(one ->
+                        "%s reason=%s message=\"%s\""
+                                .formatted(one.getStatus(), one.getReason(), one.getMessage()))
                 .orElse("");
     }
 

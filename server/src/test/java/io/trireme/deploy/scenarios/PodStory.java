@@ -121,10 +121,8 @@ final class PodStory {
     private static boolean saysReady(Pod pod) {
         return pod.getStatus().getConditions().stream()
                 // Not "Ready", which others take away when the node is silent.
-                .anyMatch(
-                        one ->
-                                one.getType().equals("ContainersReady")
-                                        && one.getStatus().equals("True"));
+                .anyMatch(one ->
+                        one.getType().equals("ContainersReady") && one.getStatus().equals("True"));
     }
 
     private static PodStatus running(Pod pod, Life life, boolean ready, int restarts, Instant now) {
@@ -176,20 +174,19 @@ final class PodStory {
     private static List<ContainerStatus> container(
             Pod pod, ContainerState state, boolean ready, int restarts) {
         return pod.getSpec().getContainers().stream()
-                .map(
-                        container ->
-                                new ContainerStatusBuilder()
-                                        .withName(container.getName())
-                                        .withState(state)
-                                        .withNewLastState()
-                                        .endLastState()
-                                        .withReady(ready)
-                                        .withRestartCount(restarts)
-                                        .withImage(container.getImage())
-                                        .withImageID("")
-                                        .withContainerID(CONTAINER)
-                                        .withStarted(state.getRunning() != null)
-                                        .build())
+                .map(container ->
+                        new ContainerStatusBuilder()
+                                .withName(container.getName())
+                                .withState(state)
+                                .withNewLastState()
+                                .endLastState()
+                                .withReady(ready)
+                                .withRestartCount(restarts)
+                                .withImage(container.getImage())
+                                .withImageID("")
+                                .withContainerID(CONTAINER)
+                                .withStarted(state.getRunning() != null)
+                                .build())
                 .toList();
     }
 

@@ -97,14 +97,10 @@ final class QuotaRaceTest {
     private static void awaitUsed(ResourceClient<ResourceQuota> quotas, String pods) {
         await().atMost(Duration.ofSeconds(30))
                 .ignoreExceptions()
-                .untilAsserted(
-                        () ->
-                                assertEquals(
-                                        new Quantity(pods),
-                                        quotas.require(NAMESPACE, "q")
-                                                .getStatus()
-                                                .getUsed()
-                                                .get("pods")));
+                .untilAsserted(() ->
+                        assertEquals(
+                                new Quantity(pods),
+                                quotas.require(NAMESPACE, "q").getStatus().getUsed().get("pods")));
     }
 
     private static Pod pod(String name) {

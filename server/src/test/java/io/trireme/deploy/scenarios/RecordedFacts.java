@@ -136,11 +136,8 @@ final class RecordedFacts {
         String masked = ANY.matcher(TIME.matcher(text).replaceAll("<time>")).replaceAll("<any>");
         return Names.POD
                 .matcher(masked)
-                .replaceAll(
-                        one ->
-                                Matcher.quoteReplacement(
-                                        chosenPods.contains(one.group())
-                                                ? one.group()
-                                                : Names.SOME_POD));
+                .replaceAll(one ->
+                        Matcher.quoteReplacement(
+                                chosenPods.contains(one.group()) ? one.group() : Names.SOME_POD));
     }
 }

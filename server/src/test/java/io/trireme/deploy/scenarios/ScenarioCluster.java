@@ -137,10 +137,9 @@ final class ScenarioCluster implements AutoCloseable {
      */
     static ScenarioCluster withoutNodes(Path pki, SortedSet<String> disabled) throws IOException {
         var cluster = new ScenarioCluster(pki, LONG_GRACE);
-        cluster.startControllers(
-                config ->
-                        config.withDisabled(disabled)
-                                .withAutoscaler(AutoscalerConfig.DEFAULT.withSyncPeriod(SOON)));
+        cluster.startControllers(config ->
+                config.withDisabled(disabled)
+                        .withAutoscaler(AutoscalerConfig.DEFAULT.withSyncPeriod(SOON)));
         return cluster;
     }
 
@@ -182,10 +181,9 @@ final class ScenarioCluster implements AutoCloseable {
         var nodes = admin().resource(Node.class);
         Awaitility.await()
                 .atMost(START_MAX)
-                .until(
-                        () ->
-                                nodes.list("", ListOptions.ALL).items().stream()
-                                        .allMatch(ScenarioCluster::isReady));
+                .until(() ->
+                        nodes.list("", ListOptions.ALL).items().stream()
+                                .allMatch(ScenarioCluster::isReady));
         // The recorded cluster had these Events before each scenario began.
         Awaitility.await()
                 .atMost(START_MAX)

@@ -55,10 +55,9 @@ final class ScenarioReplay {
         kinds.addAll(Set.of("Pod", "Event"));
         boolean makesNamespace =
                 scenario.all(Recorded.Request.class)
-                        .anyMatch(
-                                one ->
-                                        one.object().equals("Namespace/" + scenario.namespace())
-                                                && one.verb().equals("create"));
+                        .anyMatch(one ->
+                                one.object().equals("Namespace/" + scenario.namespace())
+                                        && one.verb().equals("create"));
         if (!makesNamespace) {
             cluster.createNamespace(scenario.namespace());
         }

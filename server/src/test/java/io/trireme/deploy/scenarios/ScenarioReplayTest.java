@@ -112,11 +112,10 @@ final class ScenarioReplayTest {
 
     private static boolean isChosen(RecordedScenario scenario) {
         return Stream.of(CHOSEN.split(",", -1))
-                .anyMatch(
-                        one ->
-                                one.equals("all")
-                                        || one.equals(scenario.file())
-                                        || one.equals(scenario.id()));
+                .anyMatch(one ->
+                        one.equals("all")
+                                || one.equals(scenario.file())
+                                || one.equals(scenario.id()));
     }
 
     private static SortedMap<String, ReplayOutcome> replay(

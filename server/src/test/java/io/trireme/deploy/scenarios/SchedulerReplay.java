@@ -132,13 +132,11 @@ final class SchedulerReplay {
         // As recorded, waiting pods are all retried before the node becomes usable. Otherwise
         // their backoffs would decide the order.
         String retried = "0/" + nodes.size() + " nodes";
-        await(
-                () ->
-                        assertTrue(
-                                placements().values().stream()
-                                        .map(PodPlacement::scheduled)
-                                        .allMatch(
-                                                text -> text.isEmpty() || text.contains(retried))));
+        await(() ->
+                assertTrue(
+                        placements().values().stream()
+                                .map(PodPlacement::scheduled)
+                                .allMatch(text -> text.isEmpty() || text.contains(retried))));
         // This also removes the taint not-ready, which admission gives every new node.
         var patched =
                 cluster.send(
@@ -226,13 +224,12 @@ final class SchedulerReplay {
 
     private void awaitPlacements(String when) {
         await(() -> assertEquals(expected, placements(), when));
-        expected.forEach(
-                (name, pod) -> {
-                    if (pod.scheduled().contains("reason=Unschedulable")) {
-                        String message = pod.scheduled().replaceFirst(".*? message=\"(.*)\"", "$1");
-                        failures.add("Warning FailedScheduling Pod/" + name + ": " + message);
-                    }
-                });
+        expected.forEach((name, pod) -> {
+            if (pod.scheduled().contains("reason=Unschedulable")) {
+                String message = pod.scheduled().replaceFirst(".*? message=\"(.*)\"", "$1");
+                failures.add("Warning FailedScheduling Pod/" + name + ": " + message);
+            }
+        });
     }
 
     private SortedMap<String, PodPlacement> placements() throws InterruptedException {
@@ -256,14 +253,13 @@ final class SchedulerReplay {
         var events = cluster.admin().resource(Event.class).list(namespace, ListOptions.ALL);
         List<String> actual =
                 events.items().stream()
-                        .map(
-                                one ->
-                                        "%s %s Pod/%s: %s"
-                                                .formatted(
-                                                        one.getType(),
-                                                        one.getReason(),
-                                                        one.getInvolvedObject().getName(),
-                                                        one.getMessage()))
+                        .map(one ->
+                                "%s %s Pod/%s: %s"
+                                        .formatted(
+                                                one.getType(),
+                                                one.getReason(),
+                                                one.getInvolvedObject().getName(),
+                                                one.getMessage()))
                         .toList();
         assertEquals(normal(scenario.events()), normal(actual));
         assertTrue(actual.containsAll(failures), () -> failures + " are not all in " + actual);

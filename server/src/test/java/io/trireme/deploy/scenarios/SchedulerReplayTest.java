@@ -41,11 +41,10 @@ final class SchedulerReplayTest {
         var scenarios = RecordedScenario.read(Recordings.require("scheduler/" + file));
         var cluster = ScenarioCluster.withSchedulerOnly(pki);
         return scenarios.stream()
-                .map(
-                        one ->
-                                DynamicTest.dynamicTest(
-                                        one.id() + " " + one.title(),
-                                        new SchedulerReplay(one, cluster)::run))
+                .map(one ->
+                        DynamicTest.dynamicTest(
+                                one.id() + " " + one.title(),
+                                new SchedulerReplay(one, cluster)::run))
                 .onClose(cluster::close);
     }
 }

@@ -83,11 +83,9 @@ final class SchedulerScoresTest {
                     String chosen = schedule(server, pod(recorded, i));
                     assertTrue(
                             nodes.stream()
-                                    .anyMatch(
-                                            one ->
-                                                    one.node().name().equals(chosen)
-                                                            && one.totalScore()
-                                                                    == totals.getLast()),
+                                    .anyMatch(one ->
+                                            one.node().name().equals(chosen)
+                                                    && one.totalScore() == totals.getLast()),
                             chosen + " is not among the best");
                     if (i == recorded.decisions()) {
                         compare(recorded, nodes);

@@ -37,10 +37,10 @@ final class BuiltInSchedulerTest {
                 Files.writeString(
                         directory.resolve("scheduler.yaml"),
                         """
-                apiVersion: kubescheduler.config.k8s.io/v1
-                kind: KubeSchedulerConfiguration
-                profiles: [{pluginConfig: [{name: NodeResourcesFit, args: {strategy: MostAllocated}}]}]
-                """);
+                        apiVersion: kubescheduler.config.k8s.io/v1
+                        kind: KubeSchedulerConfiguration
+                        profiles: [{pluginConfig: [{name: NodeResourcesFit, args: {strategy: MostAllocated}}]}]
+                        """);
         String message = failure(file);
         assertTrue(message.startsWith("scheduler-config " + file), message);
         assertTrue(message.contains("NodeResourcesFitArgs: unknown field \"strategy\""), message);

@@ -26,11 +26,10 @@ final class LateStartTest {
     private LateStart open() {
         return LateStart.when(
                 condition::get,
-                List.of(
-                        () -> {
-                            started.incrementAndGet();
-                            return stopped::incrementAndGet;
-                        }),
+                List.of(() -> {
+                    started.incrementAndGet();
+                    return stopped::incrementAndGet;
+                }),
                 failure::complete);
     }
 

@@ -54,24 +54,28 @@ final class RestoredProofsTest {
                  'trireme.io/fence-renewal':'1000','trireme.io/fence-seconds':'29','trireme.io/fence-pods':'p',
                  'trireme.io/fence-guarded-renewal':'1000','trireme.io/fence-guarded':'p,q',
                  'trireme.io/fence-revoked':'q','trireme.io/fence-revoked-guarded':'q'}},
-                 'spec':{'renewTime':'1970-01-01T00:00:01.000000Z'}}""");
+                 'spec':{'renewTime':'1970-01-01T00:00:01.000000Z'}}\
+                """);
         put(
                 ATTACHMENT,
                 """
                 {'apiVersion':'storage.k8s.io/v1','kind':'VolumeAttachment','metadata':{'name':'va','annotations':{
                  'trireme.io/detach-needs-proof':'true','trireme.io/released-by-fence':'q'}},
-                 'spec':{'nodeName':'a','source':{'persistentVolumeName':'pv'}}}""");
+                 'spec':{'nodeName':'a','source':{'persistentVolumeName':'pv'}}}\
+                """);
         put(
                 "core/persistentvolumes/pv",
                 """
                 {'apiVersion':'v1','kind':'PersistentVolume','metadata':{'name':'pv'},
-                 'spec':{'csi':{'driver':'driver','volumeHandle':'disk'}}}""");
+                 'spec':{'csi':{'driver':'driver','volumeHandle':'disk'}}}\
+                """);
         for (String node : List.of("a", "b")) {
             put(
                     "core/nodes/" + node,
                     """
                     {'apiVersion':'v1','kind':'Node','metadata':{'name':'%s'},
-                     'spec':{'taints':[{'key':'other'},{'key':'node.kubernetes.io/out-of-service'}]}}"""
+                     'spec':{'taints':[{'key':'other'},{'key':'node.kubernetes.io/out-of-service'}]}}\
+                    """
                             .formatted(node));
         }
     }

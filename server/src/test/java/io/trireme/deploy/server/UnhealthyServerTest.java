@@ -71,13 +71,9 @@ final class UnhealthyServerTest {
         var members =
                 new FixedMembers(
                         Stream.of("s1", "s2")
-                                .map(
-                                        name ->
-                                                new Members.Member(
-                                                        name,
-                                                        name + ":2380",
-                                                        Optional.empty(),
-                                                        false))
+                                .map(name ->
+                                        new Members.Member(
+                                                name, name + ":2380", Optional.empty(), false))
                                 .toList());
 
         String text =
@@ -89,10 +85,8 @@ final class UnhealthyServerTest {
         assertEquals(
                 List.of("trireme_server_unhealthy{member=\"s2\",cause=\"disk\"} 1"),
                 text.lines()
-                        .filter(
-                                line ->
-                                        line.startsWith("trireme_server_unhealthy")
-                                                && !line.endsWith(" 0"))
+                        .filter(line ->
+                                line.startsWith("trireme_server_unhealthy") && !line.endsWith(" 0"))
                         .toList());
     }
 }

@@ -46,10 +46,8 @@ final class Family<T> {
     /** In the order of the label values, so that two scrapes look alike. */
     void forEach(Visitor<T> visitor) {
         children.entrySet().stream()
-                .sorted(
-                        (a, b) ->
-                                String.join("\0", a.getKey())
-                                        .compareTo(String.join("\0", b.getKey())))
+                .sorted((a, b) ->
+                        String.join("\0", a.getKey()).compareTo(String.join("\0", b.getKey())))
                 .forEach(entry -> visitor.visit(entry.getKey(), entry.getValue()));
     }
 }

@@ -31,11 +31,10 @@ public final class HealthMetrics implements MetricSource {
     private Readiness observed(String type, Readiness source) {
         return () -> {
             var results = source.checks();
-            results.forEach(
-                    (name, failure) -> {
-                        last.of(name, type).set(failure.isEmpty() ? 1 : 0);
-                        total.increment(name, failure.isEmpty() ? "success" : "error", type);
-                    });
+            results.forEach((name, failure) -> {
+                last.of(name, type).set(failure.isEmpty() ? 1 : 0);
+                total.increment(name, failure.isEmpty() ? "success" : "error", type);
+            });
             return results;
         };
     }

@@ -71,9 +71,8 @@ public final class LabelledMetrics implements MetricSource {
 
         private void print(PrometheusText text) {
             text.head(family.name, family.help, "counter");
-            family.forEach(
-                    (values, child) ->
-                            text.sample(family.name, family.labels, values, (double) child.sum()));
+            family.forEach((values, child) ->
+                    text.sample(family.name, family.labels, values, (double) child.sum()));
         }
     }
 
@@ -96,9 +95,8 @@ public final class LabelledMetrics implements MetricSource {
 
         private void print(PrometheusText text) {
             text.head(family.name, family.help, "gauge");
-            family.forEach(
-                    (values, child) ->
-                            text.sample(family.name, family.labels, values, (double) child.get()));
+            family.forEach((values, child) ->
+                    text.sample(family.name, family.labels, values, (double) child.get()));
         }
     }
 

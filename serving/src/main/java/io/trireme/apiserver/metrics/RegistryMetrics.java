@@ -55,10 +55,9 @@ final class RegistryMetrics {
 
         private static String unescaped(String value) {
             return ESCAPED.matcher(value)
-                    .replaceAll(
-                            one ->
-                                    Matcher.quoteReplacement(
-                                            one.group(1).equals("n") ? "\n" : one.group(1)));
+                    .replaceAll(one ->
+                            Matcher.quoteReplacement(
+                                    one.group(1).equals("n") ? "\n" : one.group(1)));
         }
 
         /** The same labels under a family whose name ends as its unit or kind wants. */
@@ -74,10 +73,8 @@ final class RegistryMetrics {
         new TreeMap<>(registry.getCounters())
                 .forEach((name, one) -> metrics.plain(Name.of(name), (double) one.getCount()));
         new TreeMap<>(registry.getMeters())
-                .forEach(
-                        (name, one) ->
-                                metrics.plain(
-                                        Name.of(name).ending("_total"), (double) one.getCount()));
+                .forEach((name, one) ->
+                        metrics.plain(Name.of(name).ending("_total"), (double) one.getCount()));
         new TreeMap<>(registry.getHistograms())
                 .forEach((name, one) -> metrics.summary(Name.of(name), one, one.getCount(), 1));
         new TreeMap<>(registry.getTimers())

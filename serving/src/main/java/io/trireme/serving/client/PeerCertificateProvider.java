@@ -36,11 +36,10 @@ final class PeerCertificateProvider extends Provider {
     /** Runs a handshake, or a step of one, on this thread. */
     static <X extends Exception> void during(Step<X> step) throws X {
         ScopedValue.where(ACTIVE, true)
-                .call(
-                        () -> {
-                            step.run();
-                            return null;
-                        });
+                .call(() -> {
+                    step.run();
+                    return null;
+                });
     }
 
     interface Step<X extends Exception> {

@@ -39,9 +39,8 @@ final class DeadPeerDetection {
         } else {
             keepAlive
                     .socketOptions()
-                    .forEach(
-                            (option, value) ->
-                                    config.setOption(NioChannelOption.of(option), value));
+                    .forEach((option, value) ->
+                            config.setOption(NioChannelOption.of(option), value));
         }
         var signs = new DeadPeerDetection(channel, keepAlive);
         signs.limitUnacknowledged();

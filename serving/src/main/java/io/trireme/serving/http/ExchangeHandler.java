@@ -276,11 +276,10 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
             boolean goOn = sent && goesOn[0] && !reply.isConnectionRetired();
             try {
                 ctx.executor()
-                        .execute(
-                                () -> {
-                                    sendWhole(ctx, reply);
-                                    ended(ctx, goOn);
-                                });
+                        .execute(() -> {
+                            sendWhole(ctx, reply);
+                            ended(ctx, goOn);
+                        });
             } finally {
                 // Report the end last: a stopping server then closes the connection.
                 server.exchanges().ended(reply);

@@ -247,16 +247,12 @@ public final class HttpServer implements AutoCloseable {
                 channel.pipeline()
                         .get(SslHandler.class)
                         .handshakeFuture()
-                        .addListener(
-                                handshake -> {
-                                    if (handshake.isSuccess()
-                                            && Peer.of(channel)
-                                                    .certificate()
-                                                    .filter(trusted)
-                                                    .isPresent()) {
-                                        limit.pin(channel);
-                                    }
-                                });
+                        .addListener(handshake -> {
+                            if (handshake.isSuccess()
+                                    && Peer.of(channel).certificate().filter(trusted).isPresent()) {
+                                limit.pin(channel);
+                            }
+                        });
     }
 
     private void countRefusal() {
@@ -328,16 +324,14 @@ public final class HttpServer implements AutoCloseable {
 
     private static void closeGently(Channel channel) {
         channel.eventLoop()
-                .execute(
-                        () -> {
-                            boolean http2 =
-                                    channel.pipeline().get(Http2MultiplexHandler.class) != null;
-                            var connection = channel.pipeline().get(Connection.class);
-                            // Closing an HTTP/2 channel sends GOAWAY and lets its streams end.
-                            // One whose handshake goes on is closed by its negotiation.
-                            if (http2 || (connection != null && connection.idle())) {
-                                var _ = channel.close();
-                            }
-                        });
+                .execute(() -> {
+                    boolean http2 = channel.pipeline().get(Http2MultiplexHandler.class) != null;
+                    var connection = channel.pipeline().get(Connection.class);
+                    // Closing an HTTP/2 channel sends GOAWAY and lets its streams end.
+                    // One whose handshake goes on is closed by its negotiation.
+                    if (http2 || (connection != null && connection.idle())) {
+                        var _ = channel.close();
+                    }
+                });
     }
 }

@@ -33,11 +33,10 @@ final class LingeringClose extends ChannelDuplexHandler {
         var limit = LoopDeadline.start(ctx.executor(), LINGER_MAX, cut);
         ctx.channel()
                 .closeFuture()
-                .addListener(
-                        _ -> {
-                            limit.cancel();
-                            promise.trySuccess();
-                        });
+                .addListener(_ -> {
+                    limit.cancel();
+                    promise.trySuccess();
+                });
         var _ = ((DuplexChannel) ctx.channel()).shutdownOutput();
         ctx.channel().config().setAutoRead(true);
     }

@@ -72,13 +72,13 @@ final class PrometheusTextTest {
         assertTrue(
                 text.startsWith(
                         """
-                                # HELP trip_seconds A trip.
-                                # TYPE trip_seconds histogram
-                                trip_seconds_bucket{To="b",le="0.0001"} 2
-                                trip_seconds_bucket{To="b",le="+Inf"} 3
-                                trip_seconds_sum{To="b"} 0.5
-                                trip_seconds_count{To="b"} 3
-                                """),
+                        # HELP trip_seconds A trip.
+                        # TYPE trip_seconds histogram
+                        trip_seconds_bucket{To="b",le="0.0001"} 2
+                        trip_seconds_bucket{To="b",le="+Inf"} 3
+                        trip_seconds_sum{To="b"} 0.5
+                        trip_seconds_count{To="b"} 3
+                        """),
                 text);
     }
 

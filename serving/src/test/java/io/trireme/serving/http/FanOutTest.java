@@ -77,11 +77,10 @@ final class FanOutTest {
     /** A stream that always has more. */
     private void addBusy(BooleanSupplier onWrite) {
         fanOut.add(
-                new Fake(
-                        () -> {
-                            addBusy(onWrite);
-                            return onWrite.getAsBoolean();
-                        }));
+                new Fake(() -> {
+                    addBusy(onWrite);
+                    return onWrite.getAsBoolean();
+                }));
     }
 
     @Test
@@ -208,13 +207,12 @@ final class FanOutTest {
                             .channel();
             var real = new FanOut(channel.eventLoop());
             channel.eventLoop()
-                    .submit(
-                            () -> {
-                                for (int i = 0; i < 10_000; i++) {
-                                    real.add(new Fake(() -> ++writes > 0));
-                                }
-                                return sender.send(ByteBuffer.allocate(1), channel.localAddress());
-                            })
+                    .submit(() -> {
+                        for (int i = 0; i < 10_000; i++) {
+                            real.add(new Fake(() -> ++writes > 0));
+                        }
+                        return sender.send(ByteBuffer.allocate(1), channel.localAddress());
+                    })
                     .get();
             assertTrue(writesAtRead.get(20, TimeUnit.SECONDS) < 10_000);
         } finally {

@@ -61,19 +61,17 @@ final class HttpServerCloseIT {
     @EnumSource
     void clientThatLeavesEndsItsWatch(Version version) throws Exception {
         var ended = new CountDownLatch(1);
-        wire.serve(
-                (_, target) ->
-                        target.send(
-                                streaming(
-                                        sink -> {
-                                            var closed = new CountDownLatch(1);
-                                            sink.onClose(closed::countDown);
-                                            sink.write(text(1));
-                                            sink.flush();
-                                            assertTrue(closed.await(20, TimeUnit.SECONDS));
-                                            assertFalse(sink.isOpen());
-                                            ended.countDown();
-                                        })));
+        wire.serve((_, target) ->
+                target.send(
+                        streaming(sink -> {
+                            var closed = new CountDownLatch(1);
+                            sink.onClose(closed::countDown);
+                            sink.write(text(1));
+                            sink.flush();
+                            assertTrue(closed.await(20, TimeUnit.SECONDS));
+                            assertFalse(sink.isOpen());
+                            ended.countDown();
+                        })));
         try (var client = wire.client(version)) {
             var reply = client.send(wire.request("/").build(), BodyHandlers.ofInputStream());
             assertEquals('a', reply.body().read());
@@ -81,13 +79,12 @@ final class HttpServerCloseIT {
             assertTrue(ended.await(20, TimeUnit.SECONDS));
         }
         await().atMost(LIMIT)
-                .until(
-                        () ->
-                                wire.metrics
-                                        .getGauges()
-                                        .get("trireme_apiserver_exchanges")
-                                        .getValue()
-                                        .equals(0));
+                .until(() ->
+                        wire.metrics
+                                .getGauges()
+                                .get("trireme_apiserver_exchanges")
+                                .getValue()
+                                .equals(0));
     }
 
     @ParameterizedTest
@@ -95,24 +92,22 @@ final class HttpServerCloseIT {
     void closeEndsWatchesCleanlyAndLetsRequestsFinish(Version version) throws Exception {
         var running = new CountDownLatch(2);
         var closing = new CountDownLatch(1);
-        wire.serve(
-                (request, target) -> {
-                    if (request.path().equals("/watch")) {
-                        target.send(
-                                streaming(
-                                        sink -> {
-                                            sink.write("event\n".getBytes(UTF_8));
-                                            sink.flush();
-                                            sink.onClose(closing::countDown);
-                                            running.countDown();
-                                            assertTrue(closing.await(20, TimeUnit.SECONDS));
-                                        }));
-                    } else {
-                        running.countDown();
-                        assertTrue(closing.await(20, TimeUnit.SECONDS));
-                        target.send(ok("done".getBytes(UTF_8)));
-                    }
-                });
+        wire.serve((request, target) -> {
+            if (request.path().equals("/watch")) {
+                target.send(
+                        streaming(sink -> {
+                            sink.write("event\n".getBytes(UTF_8));
+                            sink.flush();
+                            sink.onClose(closing::countDown);
+                            running.countDown();
+                            assertTrue(closing.await(20, TimeUnit.SECONDS));
+                        }));
+            } else {
+                running.countDown();
+                assertTrue(closing.await(20, TimeUnit.SECONDS));
+                target.send(ok("done".getBytes(UTF_8)));
+            }
+        });
         try (var client = wire.client(version)) {
             var watch = client.sendAsync(wire.request("/watch").build(), BodyHandlers.ofString());
             var other = client.sendAsync(wire.request("/slow").build(), BodyHandlers.ofString());
@@ -145,11 +140,10 @@ final class HttpServerCloseIT {
         var stop = new Thread(wire.server()::close);
         var tls = SSLContext.getInstance("TLS");
         var trust =
-                new LateTrust(
-                        () -> {
-                            stop.start();
-                            await().atMost(LIMIT).until(() -> refusesConnections(port));
-                        });
+                new LateTrust(() -> {
+                    stop.start();
+                    await().atMost(LIMIT).until(() -> refusesConnections(port));
+                });
         tls.init(null, new TrustManager[] {trust}, null);
         try (var socket = (SSLSocket) tls.getSocketFactory().createSocket("127.0.0.1", port)) {
             socket.setSoTimeout((int) LIMIT.toMillis());

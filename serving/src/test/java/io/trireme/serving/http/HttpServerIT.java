@@ -65,22 +65,19 @@ final class HttpServerIT {
     @ParameterizedTest
     @EnumSource
     void requestReachesTheHandlerDecodedAndWhole(Version version) throws Exception {
-        wire.serve(
-                (request, target) ->
-                        target.send(
-                                ok(
-                                        (request.method()
-                                                        + " "
-                                                        + request.path()
-                                                        + " "
-                                                        + request.query().all("a")
-                                                        + " "
-                                                        + request.headers()
-                                                                .first("x-own")
-                                                                .orElse("")
-                                                        + " "
-                                                        + request.body().length)
-                                                .getBytes(UTF_8))));
+        wire.serve((request, target) ->
+                target.send(
+                        ok(
+                                (request.method()
+                                                + " "
+                                                + request.path()
+                                                + " "
+                                                + request.query().all("a")
+                                                + " "
+                                                + request.headers().first("x-own").orElse("")
+                                                + " "
+                                                + request.body().length)
+                                        .getBytes(UTF_8))));
         try (var client = wire.client(version)) {
             var sent =
                     wire.request("/a%20b/c?a=1&a=%2F")
@@ -96,11 +93,10 @@ final class HttpServerIT {
     @ParameterizedTest
     @EnumSource
     void wholeReplyArrivesAlthoughTheHandlerFailsAfterwards(Version version) throws Exception {
-        wire.serve(
-                (_, target) -> {
-                    target.send(ok(text(100)));
-                    throw new IllegalStateException("planted failure after the reply");
-                });
+        wire.serve((_, target) -> {
+            target.send(ok(text(100)));
+            throw new IllegalStateException("planted failure after the reply");
+        });
         try (var client = wire.client(version)) {
             var post = wire.request("/").POST(BodyPublishers.noBody()).build();
             assertArrayEquals(text(100), client.send(post, BodyHandlers.ofByteArray()).body());
@@ -123,19 +119,16 @@ final class HttpServerIT {
     @CsvSource({"131072,full", "131073,full", "131072,streamed", "131073,streamed"})
     void bodiesAbove128KiBAreCompressedWhenAccepted(int size, String form) throws Exception {
         byte[] body = text(size);
-        wire.serve(
-                (_, target) ->
-                        target.send(
-                                form.equals("full")
-                                        ? ok(body)
-                                        : streaming(
-                                                sink -> {
-                                                    for (int at = 0; at < size; at += 1000) {
-                                                        int end = Math.min(size, at + 1000);
-                                                        sink.write(
-                                                                Arrays.copyOfRange(body, at, end));
-                                                    }
-                                                })));
+        wire.serve((_, target) ->
+                target.send(
+                        form.equals("full")
+                                ? ok(body)
+                                : streaming(sink -> {
+                                    for (int at = 0; at < size; at += 1000) {
+                                        int end = Math.min(size, at + 1000);
+                                        sink.write(Arrays.copyOfRange(body, at, end));
+                                    }
+                                })));
         try (var client = wire.client(Version.HTTP_2)) {
             var plain = client.send(wire.request("/").build(), BodyHandlers.ofByteArray());
             assertArrayEquals(body, plain.body());
@@ -208,12 +201,11 @@ final class HttpServerIT {
     void manyStreamsOfOneConnectionRunSideBySide() throws Exception {
         int streams = 200;
         var together = new CountDownLatch(streams);
-        wire.serve(
-                (request, target) -> {
-                    together.countDown();
-                    boolean all = together.await(LIMIT.toSeconds(), TimeUnit.SECONDS);
-                    target.send(ok((request.path() + all).getBytes(UTF_8)));
-                });
+        wire.serve((request, target) -> {
+            together.countDown();
+            boolean all = together.await(LIMIT.toSeconds(), TimeUnit.SECONDS);
+            target.send(ok((request.path() + all).getBytes(UTF_8)));
+        });
         try (var client = wire.client(Version.HTTP_2)) {
             var replies = new ArrayList<CompletableFuture<HttpResponse<String>>>();
             for (int i = 0; i < streams; i++) {
@@ -228,18 +220,15 @@ final class HttpServerIT {
 
     @Test
     void failureBeforeTheFirstByteIsAStatusAndLaterOneCutsTheReply() throws Exception {
-        wire.serve(
-                (request, target) ->
-                        target.send(
-                                streaming(
-                                        sink -> {
-                                            if (request.path().equals("/late")) {
-                                                sink.write(text(10));
-                                                sink.flush();
-                                            }
-                                            throw new ApiStatusException(
-                                                    ApiStatus.badRequest("no"));
-                                        })));
+        wire.serve((request, target) ->
+                target.send(
+                        streaming(sink -> {
+                            if (request.path().equals("/late")) {
+                                sink.write(text(10));
+                                sink.flush();
+                            }
+                            throw new ApiStatusException(ApiStatus.badRequest("no"));
+                        })));
         for (var version : List.of(Version.HTTP_1_1, Version.HTTP_2)) {
             try (var client = wire.client(version)) {
                 var early = client.send(wire.request("/early").build(), BodyHandlers.ofString());
@@ -282,13 +271,12 @@ final class HttpServerIT {
     void handlerLearnsThatItsClientHasGivenUp(Version version) throws Exception {
         var began = new CountDownLatch(1);
         var gone = new CountDownLatch(1);
-        wire.serve(
-                (_, target) -> {
-                    target.whenClientGone(gone::countDown);
-                    began.countDown();
-                    gone.await();
-                    target.send(Wire.ok(new byte[0]));
-                });
+        wire.serve((_, target) -> {
+            target.whenClientGone(gone::countDown);
+            began.countDown();
+            gone.await();
+            target.send(Wire.ok(new byte[0]));
+        });
         var client = wire.client(version);
         try {
             var response = client.sendAsync(wire.request("/").build(), BodyHandlers.discarding());

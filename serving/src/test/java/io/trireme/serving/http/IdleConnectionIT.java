@@ -93,15 +93,14 @@ final class IdleConnectionIT {
     private void trickleUntilCutOff(Socket socket, String hex) {
         await().atMost(LIMIT)
                 .pollInterval(TRICKLE)
-                .until(
-                        () -> {
-                            try {
-                                send(socket, hex);
-                            } catch (IOException _) {
-                                // The server has closed; it must have let go, too.
-                            }
-                            return wire.connections() == 0;
-                        });
+                .until(() -> {
+                    try {
+                        send(socket, hex);
+                    } catch (IOException _) {
+                        // The server has closed; it must have let go, too.
+                    }
+                    return wire.connections() == 0;
+                });
     }
 
     /** Its payload: the last stream that was taken, and the error. */

@@ -66,11 +66,10 @@ final class MalformedHttpIT {
     void malformedRequestIsRefusedAndTheConnectionClosed(String request, int code)
             throws Exception {
         var handled = new AtomicInteger();
-        wire.serve(
-                (_, target) -> {
-                    handled.incrementAndGet();
-                    target.send(ok(text(1)));
-                });
+        wire.serve((_, target) -> {
+            handled.incrementAndGet();
+            target.send(ok(text(1)));
+        });
         try (var socket = wire.socket()) {
             String sent = request.replace("\\r", "\r").replace("\\n", "\n");
             write(socket, sent.contains("\n") ? sent : sent + "\r\n\r\n");
@@ -122,13 +121,12 @@ final class MalformedHttpIT {
                     client.send(fitting.build(), BodyHandlers.ofByteArray()).body().length);
         }
         await().atMost(LIMIT)
-                .until(
-                        () ->
-                                wire.metrics
-                                        .getGauges()
-                                        .get("trireme_apiserver_request_body_bytes")
-                                        .getValue()
-                                        .equals(0L));
+                .until(() ->
+                        wire.metrics
+                                .getGauges()
+                                .get("trireme_apiserver_request_body_bytes")
+                                .getValue()
+                                .equals(0L));
     }
 
     @Test
@@ -153,12 +151,9 @@ final class MalformedHttpIT {
             assertFalse(new String(answer, UTF_8).contains("HTTP/1.1 200"));
         }
         await().atMost(LIMIT)
-                .until(
-                        () ->
-                                wire.metrics
-                                                .counter("apiserver_tls_handshake_errors_total")
-                                                .getCount()
-                                        == 1);
+                .until(() ->
+                        wire.metrics.counter("apiserver_tls_handshake_errors_total").getCount()
+                                == 1);
     }
 
     @Test

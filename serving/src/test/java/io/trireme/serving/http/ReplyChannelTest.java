@@ -27,11 +27,10 @@ final class ReplyChannelTest {
                     });
     private final ReplyChannel reply = new ReplyChannel(network, Duration.ofHours(1));
     private final FutureTask<String> outcome =
-            new FutureTask<>(
-                    () -> {
-                        reply.awaitCapacity();
-                        return reply.hasCapacity() ? "writable" : "closed";
-                    });
+            new FutureTask<>(() -> {
+                reply.awaitCapacity();
+                return reply.hasCapacity() ? "writable" : "closed";
+            });
     private final Thread writer = Thread.ofVirtual().unstarted(outcome);
 
     @BeforeEach

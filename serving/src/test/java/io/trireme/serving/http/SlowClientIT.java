@@ -68,14 +68,13 @@ final class SlowClientIT {
                     }
                     try {
                         target.send(
-                                streaming(
-                                        sink -> {
-                                            byte[] chunk = text(16 * 1024);
-                                            for (int i = 0; i < 16 * 1024; i++) {
-                                                sink.write(chunk);
-                                                written.addAndGet(chunk.length);
-                                            }
-                                        }));
+                                streaming(sink -> {
+                                    byte[] chunk = text(16 * 1024);
+                                    for (int i = 0; i < 16 * 1024; i++) {
+                                        sink.write(chunk);
+                                        written.addAndGet(chunk.length);
+                                    }
+                                }));
                     } catch (IOException e) {
                         failure.complete(e);
                         throw e;
@@ -143,15 +142,14 @@ final class SlowClientIT {
             write(socket, "GET / HTTP/1.1\r\nX: ");
             await().atMost(LIMIT)
                     .pollInterval(Duration.ofMillis(20))
-                    .until(
-                            () -> {
-                                try {
-                                    write(socket, "x");
-                                    return wire.connections() == 0;
-                                } catch (IOException _) {
-                                    return true;
-                                }
-                            });
+                    .until(() -> {
+                        try {
+                            write(socket, "x");
+                            return wire.connections() == 0;
+                        } catch (IOException _) {
+                            return true;
+                        }
+                    });
         }
     }
 
@@ -161,14 +159,13 @@ final class SlowClientIT {
                 LIMITS.toBuilder().readMax(Duration.ofMillis(100)).build(),
                 (_, target) ->
                         target.send(
-                                streaming(
-                                        sink -> {
-                                            sink.write(text(1));
-                                            sink.flush();
-                                            var closed = new CountDownLatch(1);
-                                            sink.onClose(closed::countDown);
-                                            assertFalse(closed.await(500, TimeUnit.MILLISECONDS));
-                                        })));
+                                streaming(sink -> {
+                                    sink.write(text(1));
+                                    sink.flush();
+                                    var closed = new CountDownLatch(1);
+                                    sink.onClose(closed::countDown);
+                                    assertFalse(closed.await(500, TimeUnit.MILLISECONDS));
+                                })));
         for (var version : Version.values()) {
             try (var client = wire.client(version)) {
                 var reply = client.send(wire.request("/").build(), BodyHandlers.ofString());

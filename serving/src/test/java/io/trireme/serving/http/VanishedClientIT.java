@@ -69,15 +69,14 @@ final class VanishedClientIT {
         public void handle(ApiRequest request, Target target)
                 throws IOException, InterruptedException {
             target.send(
-                    streaming(
-                            sink -> {
-                                sink.onClose(ended::countDown);
-                                answering.complete(sink);
-                                while (request.path().equals("/flood")) {
-                                    sink.write(text(16 * 1024));
-                                }
-                                ended.await();
-                            }));
+                    streaming(sink -> {
+                        sink.onClose(ended::countDown);
+                        answering.complete(sink);
+                        while (request.path().equals("/flood")) {
+                            sink.write(text(16 * 1024));
+                        }
+                        ended.await();
+                    }));
         }
     }
 

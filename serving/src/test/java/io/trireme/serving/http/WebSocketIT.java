@@ -65,14 +65,12 @@ final class WebSocketIT {
                     onMore.run();
                     return Optional.ofNullable(pending.poll()).map(text -> text.getBytes(UTF_8));
                 };
-        wire.serve(
-                (_, target) ->
-                        target.send(
-                                talking(
-                                        sink -> {
-                                            assertTrue(sink.relay(source, Wire.LIMIT));
-                                            sink.write("d\n".getBytes(UTF_8));
-                                        })));
+        wire.serve((_, target) ->
+                target.send(
+                        talking(sink -> {
+                            assertTrue(sink.relay(source, Wire.LIMIT));
+                            sink.write("d\n".getBytes(UTF_8));
+                        })));
         var messages = new Messages();
         connect(messages);
         messages.closed.get(Wire.LIMIT.toSeconds(), TimeUnit.SECONDS);
@@ -123,15 +121,13 @@ final class WebSocketIT {
     @Test
     void eachLineIsAMessageAndTheEndIsSaid() throws Exception {
         String large = "x".repeat(200_000);
-        wire.serve(
-                (_, target) ->
-                        target.send(
-                                talking(
-                                        sink -> {
-                                            sink.write("one\ntw".getBytes(UTF_8));
-                                            sink.write(("o\n" + large + "\n").getBytes(UTF_8));
-                                            sink.flush();
-                                        })));
+        wire.serve((_, target) ->
+                target.send(
+                        talking(sink -> {
+                            sink.write("one\ntw".getBytes(UTF_8));
+                            sink.write(("o\n" + large + "\n").getBytes(UTF_8));
+                            sink.flush();
+                        })));
         var messages = new Messages();
         connect(messages);
         assertEquals("one\n", messages.next());
@@ -143,18 +139,16 @@ final class WebSocketIT {
     @Test
     void clientThatSaysGoodbyeEndsTheWriter() throws Exception {
         var ended = new CountDownLatch(1);
-        wire.serve(
-                (_, target) ->
-                        target.send(
-                                talking(
-                                        sink -> {
-                                            var gone = new CountDownLatch(1);
-                                            sink.onClose(gone::countDown);
-                                            sink.write("hello\n".getBytes(UTF_8));
-                                            sink.flush();
-                                            gone.await();
-                                            ended.countDown();
-                                        })));
+        wire.serve((_, target) ->
+                target.send(
+                        talking(sink -> {
+                            var gone = new CountDownLatch(1);
+                            sink.onClose(gone::countDown);
+                            sink.write("hello\n".getBytes(UTF_8));
+                            sink.flush();
+                            gone.await();
+                            ended.countDown();
+                        })));
         var messages = new Messages();
         var socket = connect(messages);
         assertEquals("hello\n", messages.next());

@@ -39,11 +39,10 @@ final class MessageTypes {
             try (InputStream in = MessageTypes.class.getResourceAsStream(resource)) {
                 new String(in.readAllBytes(), StandardCharsets.UTF_8)
                         .lines()
-                        .forEach(
-                                line -> {
-                                    int tab = line.indexOf('\t');
-                                    LINES.put(line.substring(0, tab), line.substring(tab + 1));
-                                });
+                        .forEach(line -> {
+                            int tab = line.indexOf('\t');
+                            LINES.put(line.substring(0, tab), line.substring(tab + 1));
+                        });
             } catch (IOException e) {
                 throw new UncheckedIOException("table of messages", e);
             }

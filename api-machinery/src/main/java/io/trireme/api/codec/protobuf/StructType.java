@@ -189,10 +189,9 @@ final class StructType implements MessageType {
         return fields.stream()
                 .filter(MessageField::inline)
                 .map(MessageField::type)
-                .allMatch(
-                        type ->
-                                !(type instanceof Nested(var definition))
-                                        || types.apply(definition).shows(name));
+                .allMatch(type ->
+                        !(type instanceof Nested(var definition))
+                                || types.apply(definition).shows(name));
     }
 
     @Override
@@ -207,10 +206,9 @@ final class StructType implements MessageType {
         return fields.stream()
                 .filter(MessageField::inline)
                 .map(MessageField::type)
-                .anyMatch(
-                        type ->
-                                type instanceof Nested(var definition)
-                                        && types.apply(definition).dropsZero(name));
+                .anyMatch(type ->
+                        type instanceof Nested(var definition)
+                                && types.apply(definition).dropsZero(name));
     }
 
     @Override

@@ -32,14 +32,13 @@ public final class CertificateRules {
     private static KindRules approval() {
         return new KindRulesBuilder()
                 .nameRule(NameRules.PATH_SEGMENT)
-                .onUpdate(
-                        (object, before) -> {
-                            Fields.copy(before, object, "spec");
-                            Fields.copy(
-                                    Fields.child(before, "status"),
-                                    Fields.child(object, "status"),
-                                    "certificate");
-                        })
+                .onUpdate((object, before) -> {
+                    Fields.copy(before, object, "spec");
+                    Fields.copy(
+                            Fields.child(before, "status"),
+                            Fields.child(object, "status"),
+                            "certificate");
+                })
                 .checkUpdate(CertificateCheck::approvalUpdate)
                 .build();
     }

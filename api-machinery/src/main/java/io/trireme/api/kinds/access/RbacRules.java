@@ -41,13 +41,12 @@ public final class RbacRules {
     private static KindRulesBuilder bindingRules() {
         return new KindRulesBuilder()
                 .nameRule(NameRules.PATH_SEGMENT)
-                .emptyFields(
-                        object -> {
-                            var role = Fields.child(object, "roleRef");
-                            Fields.putIfAbsent(role, "apiGroup", "");
-                            Fields.putIfAbsent(role, "kind", "");
-                            Fields.putIfAbsent(role, "name", "");
-                        })
+                .emptyFields(object -> {
+                    var role = Fields.child(object, "roleRef");
+                    Fields.putIfAbsent(role, "apiGroup", "");
+                    Fields.putIfAbsent(role, "kind", "");
+                    Fields.putIfAbsent(role, "name", "");
+                })
                 .defaults(RbacRules::bindingDefaults)
                 .checkUpdate(RbacCheck::bindingUpdate)
                 .updateMayCreate();

@@ -72,10 +72,8 @@ final class ValidatingPolicyCheck {
         } else if (!messageExpression.isEmpty()) {
             expressions
                     .messageProblem(messageExpression)
-                    .ifPresent(
-                            why ->
-                                    problems.invalid(
-                                            field + ".messageExpression", messageExpression, why));
+                    .ifPresent(why ->
+                            problems.invalid(field + ".messageExpression", messageExpression, why));
         }
         String message = Fields.text(validation, "message");
         if (!message.isEmpty() && message.isBlank()) {

@@ -38,10 +38,8 @@ final class WebhookCheck {
                     old.stream().allMatch(hook -> isHarmless(Fields.text(hook, "sideEffects"))),
                     old.stream()
                             .map(hook -> Fields.strings(hook, "admissionReviewVersions"))
-                            .allMatch(
-                                    all ->
-                                            all.isEmpty()
-                                                    || all.stream().anyMatch(REVIEWS::contains)),
+                            .allMatch(all ->
+                                    all.isEmpty() || all.stream().anyMatch(REVIEWS::contains)),
                     old.stream().map(hook -> Fields.text(hook, "name")).distinct().count()
                             == old.size(),
                     old.stream().allMatch(WebhookCheck::selectorsAreRight));

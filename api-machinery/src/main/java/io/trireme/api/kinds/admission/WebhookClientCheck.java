@@ -43,12 +43,9 @@ public final class WebhookClientCheck {
             problems.invalid(field, "", "host must be specified" + form);
         }
         url.user()
-                .ifPresent(
-                        user ->
-                                problems.invalid(
-                                        field,
-                                        user,
-                                        "user information is not permitted in the URL"));
+                .ifPresent(user ->
+                        problems.invalid(
+                                field, user, "user information is not permitted in the URL"));
         if (!url.fragment().isEmpty()) {
             problems.invalid(field, url.fragment(), "fragments are not permitted in the URL");
         }

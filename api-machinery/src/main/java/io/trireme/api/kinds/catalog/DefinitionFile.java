@@ -91,16 +91,15 @@ final class DefinitionFile {
 
     private static List<PrinterColumn> columns(JsonNode array) {
         return array.valueStream()
-                .map(
-                        node ->
-                                new PrinterColumn(
-                                        node.get("name").stringValue(),
-                                        node.get("type").stringValue(),
-                                        node.path("format").asString(""),
-                                        node.path("description").asString(""),
-                                        node.path("priority").asInt(0),
-                                        "",
-                                        node.path("describedBy").asString("")))
+                .map(node ->
+                        new PrinterColumn(
+                                node.get("name").stringValue(),
+                                node.get("type").stringValue(),
+                                node.path("format").asString(""),
+                                node.path("description").asString(""),
+                                node.path("priority").asInt(0),
+                                "",
+                                node.path("describedBy").asString("")))
                 .toList();
     }
 

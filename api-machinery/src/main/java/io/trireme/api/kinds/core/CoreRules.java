@@ -34,21 +34,19 @@ public final class CoreRules {
 
     public static KindRules namespace() {
         return new KindRulesBuilder()
-                .emptyFields(
-                        object -> {
-                            Fields.child(object, "spec");
-                            Fields.child(object, "status");
-                        })
+                .emptyFields(object -> {
+                    Fields.child(object, "spec");
+                    Fields.child(object, "status");
+                })
                 .defaults(CoreRules::namespaceDefaults)
                 .nameRule(NameRules.LABEL)
                 .status(StatusMetadata.ALL_OPEN)
                 .onCreate(CoreRules::namespaceCreate)
-                .onUpdate(
-                        (object, before) ->
-                                Fields.copy(
-                                        Fields.child(before, "spec"),
-                                        Fields.child(object, "spec"),
-                                        "finalizers"))
+                .onUpdate((object, before) ->
+                        Fields.copy(
+                                Fields.child(before, "spec"),
+                                Fields.child(object, "spec"),
+                                "finalizers"))
                 .checkCreate(NamespaceCheck::create)
                 .checkStatusUpdate(NamespaceCheck::status)
                 .subresource(
@@ -160,14 +158,13 @@ public final class CoreRules {
         Fields.putIfAbsent(object, "type", "Opaque");
         if (object.remove("stringData") instanceof ObjectNode plain && !plain.isEmpty()) {
             var data = Fields.child(object, "data");
-            plain.forEachEntry(
-                    (key, text) ->
-                            data.put(
-                                    key,
-                                    Base64.getEncoder()
-                                            .encodeToString(
-                                                    text.stringValue("")
-                                                            .getBytes(StandardCharsets.UTF_8))));
+            plain.forEachEntry((key, text) ->
+                    data.put(
+                            key,
+                            Base64.getEncoder()
+                                    .encodeToString(
+                                            text.stringValue("")
+                                                    .getBytes(StandardCharsets.UTF_8))));
         }
     }
 
@@ -185,16 +182,15 @@ public final class CoreRules {
 
     public static KindRules event() {
         return new KindRulesBuilder()
-                .emptyFields(
-                        object -> {
-                            Fields.child(object, "involvedObject");
-                            Fields.child(object, "source");
-                            Fields.nullIfAbsent(object, "firstTimestamp");
-                            Fields.nullIfAbsent(object, "lastTimestamp");
-                            Fields.nullIfAbsent(object, "eventTime");
-                            Fields.putIfAbsent(object, "reportingComponent", "");
-                            Fields.putIfAbsent(object, "reportingInstance", "");
-                        })
+                .emptyFields(object -> {
+                    Fields.child(object, "involvedObject");
+                    Fields.child(object, "source");
+                    Fields.nullIfAbsent(object, "firstTimestamp");
+                    Fields.nullIfAbsent(object, "lastTimestamp");
+                    Fields.nullIfAbsent(object, "eventTime");
+                    Fields.putIfAbsent(object, "reportingComponent", "");
+                    Fields.putIfAbsent(object, "reportingInstance", "");
+                })
                 .unqualifiedFinalizers()
                 .check(EventCheck::check)
                 .updateMayCreate()
@@ -203,14 +199,13 @@ public final class CoreRules {
 
     public static KindRules eventsGroupEvent() {
         return new KindRulesBuilder()
-                .emptyFields(
-                        object -> {
-                            Fields.nullIfAbsent(object, "eventTime");
-                            Fields.child(object, "regarding");
-                            Fields.child(object, "deprecatedSource");
-                            Fields.nullIfAbsent(object, "deprecatedFirstTimestamp");
-                            Fields.nullIfAbsent(object, "deprecatedLastTimestamp");
-                        })
+                .emptyFields(object -> {
+                    Fields.nullIfAbsent(object, "eventTime");
+                    Fields.child(object, "regarding");
+                    Fields.child(object, "deprecatedSource");
+                    Fields.nullIfAbsent(object, "deprecatedFirstTimestamp");
+                    Fields.nullIfAbsent(object, "deprecatedLastTimestamp");
+                })
                 .check(EventCheck::checkInEventsGroup)
                 .checkCreate(EventCheck::createInEventsGroup)
                 .checkUpdate(EventCheck::updateInEventsGroup)
@@ -238,10 +233,8 @@ public final class CoreRules {
     public static KindRules priorityClass() {
         return new KindRulesBuilder()
                 .emptyFields(object -> Fields.putIfAbsent(object, "value", 0))
-                .defaults(
-                        object ->
-                                Fields.putIfAbsent(
-                                        object, "preemptionPolicy", "PreemptLowerPriority"))
+                .defaults(object ->
+                        Fields.putIfAbsent(object, "preemptionPolicy", "PreemptLowerPriority"))
                 .generationOne()
                 .check(CoreCheck::priorityClass)
                 .checkUpdate(CoreCheck::priorityClassUpdate)

@@ -15,11 +15,9 @@ public final class NodeAdmissionDefaults {
         var spec = Fields.child(node, "spec");
         boolean tainted =
                 Fields.objects(spec, "taints").stream()
-                        .anyMatch(
-                                taint ->
-                                        Fields.text(taint, "key").equals(NOT_READY)
-                                                && Fields.text(taint, "effect")
-                                                        .equals("NoSchedule"));
+                        .anyMatch(taint ->
+                                Fields.text(taint, "key").equals(NOT_READY)
+                                        && Fields.text(taint, "effect").equals("NoSchedule"));
         if (!tainted) {
             spec.withArray("taints").addObject().put("key", NOT_READY).put("effect", "NoSchedule");
         }

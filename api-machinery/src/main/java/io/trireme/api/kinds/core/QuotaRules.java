@@ -38,9 +38,8 @@ public final class QuotaRules {
     public static KindRules limitRange() {
         return new KindRulesBuilder()
                 .shownFields(CORE + "LimitRange")
-                .defaults(
-                        object ->
-                                Fields.objects(object, "spec", "limits").forEach(QuotaRules::limit))
+                .defaults(object ->
+                        Fields.objects(object, "spec", "limits").forEach(QuotaRules::limit))
                 .onCreate(QuotaRules::storedLimits)
                 .onUpdate((object, _) -> storedLimits(object))
                 .check(LimitRangeCheck::limitRange)

@@ -44,12 +44,9 @@ public final class DeviceRules {
                 .status(StatusMetadata.ALL_KEPT)
                 .onCreate(object -> storedRequests(Fields.at(object, "spec", "devices")))
                 .onUpdate((object, _) -> storedRequests(Fields.at(object, "spec", "devices")))
-                .checkCreate(
-                        (object, problems) ->
-                                DeviceClaimCheck.claim(
-                                        Fields.at(object, "spec", "devices"),
-                                        "spec.devices",
-                                        problems))
+                .checkCreate((object, problems) ->
+                        DeviceClaimCheck.claim(
+                                Fields.at(object, "spec", "devices"), "spec.devices", problems))
                 .checkUpdate(specStays("ResourceClaimSpec"))
                 .onStatusUpdate(DeviceStatusCheck::dropDeallocated)
                 .checkStatusUpdate(DeviceStatusCheck::status)

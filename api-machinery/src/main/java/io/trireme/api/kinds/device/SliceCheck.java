@@ -117,10 +117,9 @@ final class SliceCheck {
     private static void devices(JsonNode spec, Optional<JsonNode> before, Problems problems) {
         boolean heavy =
                 Fields.objects(spec, "devices").stream()
-                        .anyMatch(
-                                device ->
-                                        !Fields.empty(device, "taints")
-                                                || !Fields.empty(device, "consumesCounters"));
+                        .anyMatch(device ->
+                                !Fields.empty(device, "taints")
+                                        || !Fields.empty(device, "consumesCounters"));
         int max = heavy ? DEVICES_WITH_TAINTS_OR_COUNTERS_MAX : DEVICES_MAX;
         var devices = spec.path("devices");
         boolean eachChooses = Fields.flag(spec, "perDeviceNodeSelection");

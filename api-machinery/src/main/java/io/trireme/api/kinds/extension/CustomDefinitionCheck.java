@@ -183,10 +183,9 @@ final class CustomDefinitionCheck {
 
     private static boolean established(ObjectNode definition) {
         return Fields.objects(definition, "status", "conditions").stream()
-                .anyMatch(
-                        condition ->
-                                Fields.text(condition, "type").equals("Established")
-                                        && Fields.text(condition, "status").equals("True"));
+                .anyMatch(condition ->
+                        Fields.text(condition, "type").equals("Established")
+                                && Fields.text(condition, "status").equals("True"));
     }
 
     private void stays(JsonNode specBefore, String... path) {

@@ -37,16 +37,12 @@ public final class CustomDefinitionRules {
                 .onUpdate((object, _) -> storeVersion(object))
                 .generation("spec")
                 .status(KindRulesBuilder.StatusMetadata.ALL_OPEN)
-                .checkCreate(
-                        (object, problems) ->
-                                new CustomDefinitionCheck(object, ruleCheck, problems).create())
-                .checkUpdate(
-                        (object, before, problems) ->
-                                new CustomDefinitionCheck(object, ruleCheck, problems)
-                                        .update(before))
-                .checkStatusUpdate(
-                        (object, _, problems) ->
-                                new CustomDefinitionCheck(object, ruleCheck, problems).status())
+                .checkCreate((object, problems) ->
+                        new CustomDefinitionCheck(object, ruleCheck, problems).create())
+                .checkUpdate((object, before, problems) ->
+                        new CustomDefinitionCheck(object, ruleCheck, problems).update(before))
+                .checkStatusUpdate((object, _, problems) ->
+                        new CustomDefinitionCheck(object, ruleCheck, problems).status())
                 .warnings(CustomDefinitionRules::warn)
                 .unqualifiedFinalizers()
                 .updateNeedsVersion()
@@ -101,11 +97,9 @@ public final class CustomDefinitionRules {
 
     private static List<String> unrecognizedFormats(ObjectNode definition) {
         return Fields.objects(definition, "spec", "versions").stream()
-                .flatMap(
-                        version ->
-                                UnrecognizedFormats.in(
-                                        Fields.at(version, "schema", "openAPIV3Schema"))
-                                        .stream())
+                .flatMap(version ->
+                        UnrecognizedFormats.in(Fields.at(version, "schema", "openAPIV3Schema"))
+                                .stream())
                 .distinct()
                 .toList();
     }

@@ -119,12 +119,11 @@ public final class CustomResourceRules implements KindRules {
         var metadata = Fields.child(object, "metadata");
         var statusNow = object.get("status");
         object.removeAll();
-        before.forEachEntry(
-                (name, value) -> {
-                    if (!name.equals("status")) {
-                        object.set(name, value.deepCopy());
-                    }
-                });
+        before.forEachEntry((name, value) -> {
+            if (!name.equals("status")) {
+                object.set(name, value.deepCopy());
+            }
+        });
         if (statusNow != null) {
             object.set("status", statusNow);
         }

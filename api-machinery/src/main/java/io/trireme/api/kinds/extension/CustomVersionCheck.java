@@ -36,10 +36,8 @@ final class CustomVersionCheck {
         return !versions.isEmpty()
                 && !Fields.empty(versions.getFirst(), field)
                 && versions.stream()
-                        .allMatch(
-                                one ->
-                                        Fields.same(
-                                                one.path(field), versions.getFirst().path(field)));
+                        .allMatch(one ->
+                                Fields.same(one.path(field), versions.getFirst().path(field)));
     }
 
     /** The versions as Go prints their structs, without what they share. */

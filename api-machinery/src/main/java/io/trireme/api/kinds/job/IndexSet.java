@@ -52,16 +52,15 @@ public record IndexSet(List<Interval> intervals) {
     private static IndexSet joined(Stream<Interval> parts) {
         var joined = new ArrayList<Interval>();
         parts.sorted(Comparator.comparingLong(Interval::first))
-                .forEach(
-                        next -> {
-                            if (joined.isEmpty() || joined.getLast().last + 1 < next.first) {
-                                joined.add(next);
-                            } else {
-                                var last = joined.removeLast();
-                                long end = Math.max(last.last, next.last);
-                                joined.add(new Interval(last.first, end));
-                            }
-                        });
+                .forEach(next -> {
+                    if (joined.isEmpty() || joined.getLast().last + 1 < next.first) {
+                        joined.add(next);
+                    } else {
+                        var last = joined.removeLast();
+                        long end = Math.max(last.last, next.last);
+                        joined.add(new Interval(last.first, end));
+                    }
+                });
         return new IndexSet(joined);
     }
 

@@ -44,11 +44,10 @@ public final class JobRules {
 
     public static KindRules job() {
         return new KindRulesBuilder()
-                .emptyFields(
-                        object -> {
-                            emptySpec(Fields.child(object, "spec"));
-                            emptyStatus(Fields.child(object, "status"));
-                        })
+                .emptyFields(object -> {
+                    emptySpec(Fields.child(object, "spec"));
+                    emptyStatus(Fields.child(object, "status"));
+                })
                 .defaults(JobRules::jobDefaults)
                 .status(StatusMetadata.ALL_OPEN)
                 .generation("spec")
@@ -65,15 +64,14 @@ public final class JobRules {
 
     public static KindRules cronJob() {
         return new KindRulesBuilder()
-                .emptyFields(
-                        object -> {
-                            var spec = Fields.child(object, "spec");
-                            Fields.putIfAbsent(spec, "schedule", "");
-                            var template = Fields.child(spec, "jobTemplate");
-                            Fields.child(template, "metadata");
-                            emptySpec(Fields.child(template, "spec"));
-                            Fields.child(object, "status");
-                        })
+                .emptyFields(object -> {
+                    var spec = Fields.child(object, "spec");
+                    Fields.putIfAbsent(spec, "schedule", "");
+                    var template = Fields.child(spec, "jobTemplate");
+                    Fields.child(template, "metadata");
+                    emptySpec(Fields.child(template, "spec"));
+                    Fields.child(object, "status");
+                })
                 .defaults(JobRules::cronJobDefaults)
                 .status(StatusMetadata.ALL_OPEN)
                 .generation("spec")

@@ -47,10 +47,9 @@ final class JobStatusCheck {
 
     static boolean isTrue(JsonNode status, String conditionType) {
         return Fields.objects(status, "conditions").stream()
-                .anyMatch(
-                        condition ->
-                                Fields.text(condition, "type").equals(conditionType)
-                                        && Fields.text(condition, "status").equals("True"));
+                .anyMatch(condition ->
+                        Fields.text(condition, "type").equals(conditionType)
+                                && Fields.text(condition, "status").equals("True"));
     }
 
     private static boolean finished(JsonNode status) {

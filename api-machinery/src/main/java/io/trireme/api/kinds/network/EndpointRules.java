@@ -24,13 +24,12 @@ public final class EndpointRules {
     public static KindRules endpointSlice() {
         var table = new DefaultTable("ports[].name = \"\"\nports[].protocol = \"TCP\"");
         return new KindRulesBuilder()
-                .emptyFields(
-                        object -> {
-                            Fields.nullIfAbsent(object, "endpoints");
-                            Fields.nullIfAbsent(object, "ports");
-                            Fields.objects(object, "endpoints")
-                                    .forEach(endpoint -> Fields.child(endpoint, "conditions"));
-                        })
+                .emptyFields(object -> {
+                    Fields.nullIfAbsent(object, "endpoints");
+                    Fields.nullIfAbsent(object, "ports");
+                    Fields.objects(object, "endpoints")
+                            .forEach(endpoint -> Fields.child(endpoint, "conditions"));
+                })
                 .defaults(table::apply)
                 .onCreate(EndpointRules::prepareSlice)
                 .onUpdate((object, _) -> prepareSlice(object))

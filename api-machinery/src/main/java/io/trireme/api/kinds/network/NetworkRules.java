@@ -72,14 +72,13 @@ public final class NetworkRules {
 
     public static KindRules ingressClass() {
         return new KindRulesBuilder()
-                .emptyFields(
-                        object -> {
-                            if (Fields.child(object, "spec").get("parameters")
-                                    instanceof ObjectNode parameters) {
-                                Fields.putIfAbsent(parameters, "kind", "");
-                                Fields.putIfAbsent(parameters, "name", "");
-                            }
-                        })
+                .emptyFields(object -> {
+                    if (Fields.child(object, "spec").get("parameters")
+                            instanceof ObjectNode parameters) {
+                        Fields.putIfAbsent(parameters, "kind", "");
+                        Fields.putIfAbsent(parameters, "name", "");
+                    }
+                })
                 .defaults(NetworkRules::ingressClassDefaults)
                 .generation("spec")
                 .checkCreate(IngressClassCheck::create)
@@ -142,14 +141,13 @@ public final class NetworkRules {
 
     public static KindRules serviceCidr() {
         return new KindRulesBuilder()
-                .emptyFields(
-                        object -> {
-                            Fields.child(object, "spec");
-                            for (var condition :
-                                    Fields.objects(Fields.child(object, "status"), "conditions")) {
-                                conditionFields(condition);
-                            }
-                        })
+                .emptyFields(object -> {
+                    Fields.child(object, "spec");
+                    for (var condition :
+                            Fields.objects(Fields.child(object, "status"), "conditions")) {
+                        conditionFields(condition);
+                    }
+                })
                 .status(StatusMetadata.ALL_OPEN)
                 .checkCreate(ServiceRangeCheck::range)
                 .checkUpdate(ServiceRangeCheck::rangeUpdate)

@@ -35,26 +35,23 @@ public final class ServiceRules {
     public static KindRules rules(List<String> families) {
         var ofCluster = new ServiceFamilies(families);
         return new KindRulesBuilder()
-                .emptyFields(
-                        object -> {
-                            Fields.child(object, "spec");
-                            Fields.child(Fields.child(object, "status"), "loadBalancer");
-                        })
+                .emptyFields(object -> {
+                    Fields.child(object, "spec");
+                    Fields.child(Fields.child(object, "status"), "loadBalancer");
+                })
                 .defaults(ServiceRules::applyDefaults)
                 .status(StatusMetadata.ALL_OPEN)
-                .onCreate(
-                        object -> {
-                            clusterIps(object);
-                            ofCluster.complete(object, Optional.empty());
-                            dropUnusedPolicy(object);
-                        })
-                .onUpdate(
-                        (object, before) -> {
-                            clusterIps(object);
-                            ServiceUpdate.complete(object, before);
-                            ofCluster.complete(object, Optional.of(before));
-                            dropUnusedPolicy(object);
-                        })
+                .onCreate(object -> {
+                    clusterIps(object);
+                    ofCluster.complete(object, Optional.empty());
+                    dropUnusedPolicy(object);
+                })
+                .onUpdate((object, before) -> {
+                    clusterIps(object);
+                    ServiceUpdate.complete(object, before);
+                    ofCluster.complete(object, Optional.of(before));
+                    dropUnusedPolicy(object);
+                })
                 .nameRule(NameRules.LABEL)
                 .check(ofCluster::check)
                 .checkCreate(ServiceCheck::create)

@@ -121,11 +121,8 @@ final class ContainerWarnings {
         var others = portsByNumber.computeIfAbsent(number + "/" + protocol, _ -> new ArrayList<>());
         for (Port other : warnings.isFull() ? List.<Port>of() : others) {
             relation(here, other)
-                    .ifPresent(
-                            relation ->
-                                    warnings.add(
-                                            at,
-                                            relation + " port definition with " + other.field()));
+                    .ifPresent(relation ->
+                            warnings.add(at, relation + " port definition with " + other.field()));
         }
         if (others.size() < PORTS_COMPARED_MAX) {
             others.add(here);

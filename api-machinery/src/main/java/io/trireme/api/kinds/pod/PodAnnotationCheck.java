@@ -56,18 +56,16 @@ final class PodAnnotationCheck {
         if (!isInteger(cost)) {
             problems.invalid(field + "[" + DELETION_COST + "]", cost, "must be a 32bit integer");
         }
-        sorted.forEach(
-                (key, profile) -> {
-                    if (ProfileAnnotations.isSeccomp(key)) {
-                        seccomp(profile, field + "." + key, problems);
-                    }
-                });
-        sorted.forEach(
-                (key, profile) -> {
-                    if (key.startsWith(AppArmorAnnotations.PREFIX)) {
-                        appArmor(pod, key, profile, field + "[" + key + "]", problems);
-                    }
-                });
+        sorted.forEach((key, profile) -> {
+            if (ProfileAnnotations.isSeccomp(key)) {
+                seccomp(profile, field + "." + key, problems);
+            }
+        });
+        sorted.forEach((key, profile) -> {
+            if (key.startsWith(AppArmorAnnotations.PREFIX)) {
+                appArmor(pod, key, profile, field + "[" + key + "]", problems);
+            }
+        });
     }
 
     private static boolean isInteger(String text) {
@@ -111,18 +109,16 @@ final class PodAnnotationCheck {
     static void checkChange(ObjectNode pod, ObjectNode before, Problems problems) {
         var now = sorted(Fields.at(pod, "metadata", "annotations"));
         var then = sorted(Fields.at(before, "metadata", "annotations"));
-        then.forEach(
-                (key, value) -> {
-                    if (!value.equals(now.get(key))) {
-                        settled(key, "may not remove or update ", problems);
-                    }
-                });
-        now.forEach(
-                (key, _) -> {
-                    if (!then.containsKey(key)) {
-                        settled(key, "may not add ", problems);
-                    }
-                });
+        then.forEach((key, value) -> {
+            if (!value.equals(now.get(key))) {
+                settled(key, "may not remove or update ", problems);
+            }
+        });
+        now.forEach((key, _) -> {
+            if (!then.containsKey(key)) {
+                settled(key, "may not add ", problems);
+            }
+        });
     }
 
     private static void settled(String key, String refusal, Problems problems) {

@@ -43,12 +43,11 @@ final class PodParts {
     private static KindRules rules(
             BiConsumer<ObjectNode, ObjectNode> prepare, KindRulesBuilder.UpdateCheck check) {
         return new KindRulesBuilder()
-                .onUpdate(
-                        (pod, before) -> {
-                            ObjectMetaRules.keepAll(pod, before);
-                            Fields.copy(before, pod, "status");
-                            prepare.accept(pod, before);
-                        })
+                .onUpdate((pod, before) -> {
+                    ObjectMetaRules.keepAll(pod, before);
+                    Fields.copy(before, pod, "status");
+                    prepare.accept(pod, before);
+                })
                 .generation("spec")
                 .ownsWhatIsPutBack()
                 .check(PodSpecCheck::checkPod)

@@ -147,10 +147,8 @@ final class PodResizeCheck {
         boolean sidecar = Fields.text(container, "restartPolicy").equals("Always");
         boolean restarts =
                 Fields.objects(container, "resizePolicy").stream()
-                        .anyMatch(
-                                policy ->
-                                        Fields.text(policy, "restartPolicy")
-                                                .equals("RestartContainer"));
+                        .anyMatch(policy ->
+                                Fields.text(policy, "restartPolicy").equals("RestartContainer"));
         if (!sidecar && restarts && !Fields.same(container, old)) {
             problems.forbidden(
                     field,

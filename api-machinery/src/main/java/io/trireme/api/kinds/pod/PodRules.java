@@ -94,12 +94,11 @@ public final class PodRules {
                 && resources.get("limits") instanceof ObjectNode limits
                 && !limits.isEmpty()) {
             var requests = Fields.child(resources, "requests");
-            limits.forEachEntry(
-                    (name, amount) -> {
-                        if (!requests.has(name)) {
-                            requests.set(name, amount.deepCopy());
-                        }
-                    });
+            limits.forEachEntry((name, amount) -> {
+                if (!requests.has(name)) {
+                    requests.set(name, amount.deepCopy());
+                }
+            });
         }
     }
 

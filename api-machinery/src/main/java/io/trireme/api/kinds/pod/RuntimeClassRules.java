@@ -24,14 +24,12 @@ public final class RuntimeClassRules {
     public static KindRules runtimeClass() {
         return new KindRulesBuilder()
                 .shownFields("io.k8s.api.node.v1.RuntimeClass")
-                .defaults(
-                        object ->
-                                Quantities.canonicalize(Fields.at(object, "overhead", "podFixed")))
+                .defaults(object ->
+                        Quantities.canonicalize(Fields.at(object, "overhead", "podFixed")))
                 .check(RuntimeClassRules::check)
-                .checkUpdate(
-                        (object, before, problems) ->
-                                problems.immutable(
-                                        "handler", object.path("handler"), before.path("handler")))
+                .checkUpdate((object, before, problems) ->
+                        problems.immutable(
+                                "handler", object.path("handler"), before.path("handler")))
                 .updateMayCreate()
                 .updateNeedsVersion()
                 .warnings(RuntimeClassRules::warn)

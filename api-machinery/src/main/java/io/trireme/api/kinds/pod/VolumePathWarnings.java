@@ -58,12 +58,11 @@ final class VolumePathWarnings {
             if (source.isEmpty()) {
                 warnings.add(name + " (Projected) has no sources provided");
             }
-            source.forEachEntry(
-                    (type, content) ->
-                            projected.addAll(
-                                    type.equals("serviceAccountToken")
-                                            ? List.of(File.of(content, "ServiceAccountToken"))
-                                            : files(content, describe(type, content))));
+            source.forEachEntry((type, content) ->
+                    projected.addAll(
+                            type.equals("serviceAccountToken")
+                                    ? List.of(File.of(content, "ServiceAccountToken"))
+                                    : files(content, describe(type, content))));
         }
         overlaps(name + " (Projected)", projected, warnings);
     }

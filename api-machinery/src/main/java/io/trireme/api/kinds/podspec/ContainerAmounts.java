@@ -73,11 +73,7 @@ public final class ContainerAmounts {
     /** Sets each amount to the greater one. */
     public static void raise(
             SortedMap<String, Quantity> total, SortedMap<String, Quantity> amounts) {
-        amounts.forEach(
-                (name, amount) ->
-                        total.merge(
-                                name,
-                                amount,
-                                (one, other) -> one.compareTo(other) >= 0 ? one : other));
+        amounts.forEach((name, amount) ->
+                total.merge(name, amount, (one, other) -> one.compareTo(other) >= 0 ? one : other));
     }
 }

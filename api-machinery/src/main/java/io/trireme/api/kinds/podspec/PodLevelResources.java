@@ -37,10 +37,8 @@ public final class PodLevelResources {
         }
         var limits = together(spec, LIMITS);
         limits.keySet()
-                .removeIf(
-                        name ->
-                                !ContainerAmounts.isHugePages(name)
-                                        || resources.path(REQUESTS).has(name));
+                .removeIf(name ->
+                        !ContainerAmounts.isHugePages(name) || resources.path(REQUESTS).has(name));
         putAbsent(resources, LIMITS, limits);
         if (Fields.empty(resources, LIMITS)) {
             return;
@@ -114,36 +112,33 @@ public final class PodLevelResources {
     private static void holdsAll(JsonNode spec, String list, String field, Problems problems) {
         var own = ContainerAmounts.of(Fields.at(spec, "resources", list));
         together(spec, list)
-                .forEach(
-                        (name, amount) -> {
-                            boolean counts =
-                                    list.equals(REQUESTS) || ContainerAmounts.isHugePages(name);
-                            var whole = own.get(name);
-                            if (counts && whole != null && amount.compareTo(whole) > 0) {
-                                problems.invalid(
-                                        field + "." + list + "[" + name + "]",
-                                        whole.toString(),
-                                        "must be greater than or equal to aggregate container "
-                                                + list
-                                                + " of "
-                                                + amount);
-                            }
-                        });
+                .forEach((name, amount) -> {
+                    boolean counts = list.equals(REQUESTS) || ContainerAmounts.isHugePages(name);
+                    var whole = own.get(name);
+                    if (counts && whole != null && amount.compareTo(whole) > 0) {
+                        problems.invalid(
+                                field + "." + list + "[" + name + "]",
+                                whole.toString(),
+                                "must be greater than or equal to aggregate container "
+                                        + list
+                                        + " of "
+                                        + amount);
+                    }
+                });
     }
 
     private static void holds(
             ObjectNode container, JsonNode resources, String field, Problems problems) {
         var limits = ContainerAmounts.of(resources.path(LIMITS));
         ContainerAmounts.of(Fields.at(container, "resources", LIMITS))
-                .forEach(
-                        (name, amount) -> {
-                            var whole = limits.get(name);
-                            if (whole != null && amount.compareTo(whole) > 0) {
-                                problems.invalid(
-                                        field + "[" + name + "].limits",
-                                        amount.toString(),
-                                        "must be less than or equal to pod limits of " + whole);
-                            }
-                        });
+                .forEach((name, amount) -> {
+                    var whole = limits.get(name);
+                    if (whole != null && amount.compareTo(whole) > 0) {
+                        problems.invalid(
+                                field + "[" + name + "].limits",
+                                amount.toString(),
+                                "must be less than or equal to pod limits of " + whole);
+                    }
+                });
     }
 }

@@ -176,12 +176,11 @@ final class VolumeCheck {
         return Fields.objects(pod.before(), "volumes").stream()
                 .flatMap(volume -> Fields.objects(volume, PROJECTED, "sources").stream())
                 .map(source -> Fields.text(source, "serviceAccountToken", "path"))
-                .anyMatch(
-                        path -> {
-                            var faults = new Problems();
-                            PathCheck.unreserved(path, "", faults);
-                            return !faults.isEmpty();
-                        });
+                .anyMatch(path -> {
+                    var faults = new Problems();
+                    PathCheck.unreserved(path, "", faults);
+                    return !faults.isEmpty();
+                });
     }
 
     private static void csi(JsonNode source, String field, Problems problems) {

@@ -228,11 +228,8 @@ public final class ClaimCheck {
     static void basicAmount(JsonNode quantity, String field, Problems problems) {
         Quantities.find(quantity)
                 .filter(amount -> amount.value() < 0)
-                .ifPresent(
-                        amount ->
-                                problems.invalid(
-                                        field,
-                                        amount.value(),
-                                        "must be a valid resource quantity"));
+                .ifPresent(amount ->
+                        problems.invalid(
+                                field, amount.value(), "must be a valid resource quantity"));
     }
 }

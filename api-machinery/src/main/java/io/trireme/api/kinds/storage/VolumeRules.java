@@ -71,9 +71,8 @@ public final class VolumeRules {
                 .defaults(VolumeRules::canonicalAmounts)
                 .status(StatusMetadata.ALL_OPEN)
                 .onCreate(VolumeRules::newClaim)
-                .onUpdate(
-                        (object, before) ->
-                                sources(Fields.child(object, "spec"), before.path("spec")))
+                .onUpdate((object, before) ->
+                        sources(Fields.child(object, "spec"), before.path("spec")))
                 .check(ClaimCheck::claim)
                 .checkUpdate(ClaimCheck::claimUpdate)
                 .warnings(StorageWarnings::claim)

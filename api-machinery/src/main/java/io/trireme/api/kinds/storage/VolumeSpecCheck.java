@@ -280,9 +280,8 @@ final class VolumeSpecCheck {
 
     private static boolean sameSources(JsonNode spec, JsonNode before) {
         return SOURCES.stream()
-                .allMatch(
-                        kind ->
-                                Fields.has(spec, kind) == Fields.has(before, kind)
-                                        && Fields.same(spec.path(kind), before.path(kind)));
+                .allMatch(kind ->
+                        Fields.has(spec, kind) == Fields.has(before, kind)
+                                && Fields.same(spec.path(kind), before.path(kind)));
     }
 }

@@ -45,9 +45,8 @@ final class AutoscalingCheck {
         boolean objectsWrongBefore =
                 Fields.objects(specBefore, "metrics").stream()
                         .map(metric -> Fields.at(metric, "object", "describedObject"))
-                        .anyMatch(
-                                reference ->
-                                        !versionProblem(reference, Versions.WELL_FORMED).isEmpty());
+                        .anyMatch(reference ->
+                                !versionProblem(reference, Versions.WELL_FORMED).isEmpty());
         check(
                 object.path("spec"),
                 zeroBefore ? 0 : 1,
@@ -151,12 +150,11 @@ final class AutoscalingCheck {
         }
         Quantities.find(rules.path("tolerance"))
                 .filter(tolerance -> tolerance.signum() < 0)
-                .ifPresent(
-                        _ ->
-                                problems.invalid(
-                                        path + ".tolerance",
-                                        rules.path("tolerance"),
-                                        Problems.NOT_NEGATIVE));
+                .ifPresent(_ ->
+                        problems.invalid(
+                                path + ".tolerance",
+                                rules.path("tolerance"),
+                                Problems.NOT_NEGATIVE));
     }
 
     private static void policy(ObjectNode policy, String path, Problems problems) {

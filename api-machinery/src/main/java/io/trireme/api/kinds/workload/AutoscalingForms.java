@@ -61,13 +61,11 @@ public final class AutoscalingForms {
                 .filter(AutoscalingForms::isCpu)
                 .findFirst()
                 .filter(cpu -> Fields.has(cpu, "resource", "target", "averageUtilization"))
-                .ifPresent(
-                        cpu ->
-                                Fields.put(
-                                        specTo,
-                                        "targetCPUUtilizationPercentage",
-                                        Fields.number(
-                                                cpu, "resource", "target", "averageUtilization")));
+                .ifPresent(cpu ->
+                        Fields.put(
+                                specTo,
+                                "targetCPUUtilizationPercentage",
+                                Fields.number(cpu, "resource", "target", "averageUtilization")));
         var statusTo = result.putObject("status");
         copyPresent(status, statusTo, "observedGeneration", "lastScaleTime");
         Fields.put(statusTo, "currentReplicas", Fields.number(status, "currentReplicas"));
@@ -199,12 +197,11 @@ public final class AutoscalingForms {
 
     private static ObjectNode head(ObjectNode from, String apiVersion) {
         var result = from.objectNode();
-        from.forEachEntry(
-                (name, value) -> {
-                    if (!name.equals("spec") && !name.equals("status")) {
-                        result.set(name, value.deepCopy());
-                    }
-                });
+        from.forEachEntry((name, value) -> {
+            if (!name.equals("spec") && !name.equals("status")) {
+                result.set(name, value.deepCopy());
+            }
+        });
         result.put("apiVersion", apiVersion);
         dropCarriers(result);
         return result;

@@ -85,14 +85,13 @@ final class AutoscalingMetrics {
     private static Map<String, List<Field>> table(String lines) {
         var table = new TreeMap<String, List<Field>>();
         lines.lines()
-                .forEach(
-                        line -> {
-                            int colon = line.indexOf(':');
-                            var fields = line.substring(colon + 1).strip().split(" +", -1);
-                            table.put(
-                                    line.substring(0, colon),
-                                    List.of(fields).stream().map(Field::parse).toList());
-                        });
+                .forEach(line -> {
+                    int colon = line.indexOf(':');
+                    var fields = line.substring(colon + 1).strip().split(" +", -1);
+                    table.put(
+                            line.substring(0, colon),
+                            List.of(fields).stream().map(Field::parse).toList());
+                });
         return table;
     }
 
@@ -139,13 +138,12 @@ final class AutoscalingMetrics {
     /** Also says of which type each target is, which v1 leaves to be seen. */
     static ObjectNode specToV2(JsonNode metric) {
         var result = toV2(metric, SPECS);
-        result.forEachEntry(
-                (source, value) -> {
-                    if (value instanceof ObjectNode object) {
-                        Fields.child(object, "target")
-                                .put("type", targetType(source, object.path("target")));
-                    }
-                });
+        result.forEachEntry((source, value) -> {
+            if (value instanceof ObjectNode object) {
+                Fields.child(object, "target")
+                        .put("type", targetType(source, object.path("target")));
+            }
+        });
         return result;
     }
 

@@ -42,14 +42,11 @@ public final class DaemonSetRules {
                 .defaults(DaemonSetRules::applyDefaults)
                 .status(StatusMetadata.ALL_OPEN)
                 .generation("spec")
-                .onCreate(
-                        object ->
-                                putTemplateGeneration(
-                                        object, Math.max(1, templateGeneration(object))))
+                .onCreate(object ->
+                        putTemplateGeneration(object, Math.max(1, templateGeneration(object))))
                 .onUpdate(DaemonSetRules::countTemplates)
-                .onStatusUpdate(
-                        (object, before) ->
-                                putTemplateGeneration(object, templateGeneration(before)))
+                .onStatusUpdate((object, before) ->
+                        putTemplateGeneration(object, templateGeneration(before)))
                 .checkCreate(DaemonSetCheck::spec)
                 .checkUpdate(DaemonSetCheck::update)
                 .checkStatusUpdate(DaemonSetCheck::status)

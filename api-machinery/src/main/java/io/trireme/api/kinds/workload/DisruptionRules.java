@@ -80,9 +80,7 @@ public final class DisruptionRules {
 
     private static void checkStatus(ObjectNode object, Problems problems) {
         ConditionsCheck.check(object.path("status"), "status.conditions", problems);
-        COUNTS.forEach(
-                count ->
-                        problems.notNegative(
-                                "status." + count, Fields.number(object, "status", count)));
+        COUNTS.forEach(count ->
+                problems.notNegative("status." + count, Fields.number(object, "status", count)));
     }
 }

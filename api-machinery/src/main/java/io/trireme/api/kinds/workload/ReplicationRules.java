@@ -94,18 +94,15 @@ public final class ReplicationRules {
 
     public static KindRules podTemplate() {
         return new KindRulesBuilder()
-                .emptyFields(
-                        object -> {
-                            var template = Fields.child(object, "template");
-                            Fields.child(template, "metadata");
-                            Fields.child(template, "spec");
-                        })
+                .emptyFields(object -> {
+                    var template = Fields.child(object, "template");
+                    Fields.child(template, "metadata");
+                    Fields.child(template, "spec");
+                })
                 .defaults(object -> PodSpecDefaults.apply(Fields.at(object, "template", "spec")))
                 .generation("template")
-                .check(
-                        (object, problems) ->
-                                PodTemplateCheck.check(
-                                        object.path("template"), "template", problems))
+                .check((object, problems) ->
+                        PodTemplateCheck.check(object.path("template"), "template", problems))
                 .warnings(PodWarnings.ofTemplate("template"))
                 .build();
     }

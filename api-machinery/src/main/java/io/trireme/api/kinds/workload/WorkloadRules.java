@@ -31,12 +31,11 @@ public final class WorkloadRules {
 
     public static KindRules deployment() {
         return new KindRulesBuilder()
-                .emptyFields(
-                        object -> {
-                            emptyTemplate(object);
-                            Fields.child(Fields.child(object, "spec"), "strategy");
-                            deploymentConditions(Fields.child(object, "status"));
-                        })
+                .emptyFields(object -> {
+                    emptyTemplate(object);
+                    Fields.child(Fields.child(object, "spec"), "strategy");
+                    deploymentConditions(Fields.child(object, "status"));
+                })
                 .defaults(WorkloadRules::deploymentDefaults)
                 .status(StatusMetadata.LABELS_KEPT)
                 .generation("spec", "metadata.annotations")
@@ -65,11 +64,10 @@ public final class WorkloadRules {
 
     public static KindRules replicaSet() {
         return new KindRulesBuilder()
-                .emptyFields(
-                        object -> {
-                            emptyTemplate(object);
-                            Fields.putIfAbsent(Fields.child(object, "status"), "replicas", 0);
-                        })
+                .emptyFields(object -> {
+                    emptyTemplate(object);
+                    Fields.putIfAbsent(Fields.child(object, "status"), "replicas", 0);
+                })
                 .defaults(WorkloadRules::replicaSetDefaults)
                 .status(StatusMetadata.ALL_OPEN)
                 .generation("spec")

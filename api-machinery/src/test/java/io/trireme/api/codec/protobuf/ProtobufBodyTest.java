@@ -220,28 +220,20 @@ class ProtobufBodyTest {
         var places = Arbitraries.integers().between(0, pod.length - 1);
         return Arbitraries.integers()
                 .between(-128, 127)
-                .flatMap(
-                        value ->
-                                places.list()
-                                        .ofMinSize(1)
-                                        .ofMaxSize(8)
-                                        .flatMap(
-                                                at ->
-                                                        places.map(
-                                                                end ->
-                                                                        damaged(
-                                                                                pod, at, value,
-                                                                                end))));
+                .flatMap(value ->
+                        places.list()
+                                .ofMinSize(1)
+                                .ofMaxSize(8)
+                                .flatMap(at -> places.map(end -> damaged(pod, at, value, end))));
     }
 
     private static byte[] damaged(byte[] pod, List<Integer> at, int value, int end) {
         byte[] copy = Arrays.copyOf(pod, value % 2 == 0 ? pod.length : end + 1);
-        at.forEach(
-                place -> {
-                    if (place < copy.length) {
-                        copy[place] = (byte) value;
-                    }
-                });
+        at.forEach(place -> {
+            if (place < copy.length) {
+                copy[place] = (byte) value;
+            }
+        });
         return copy;
     }
 

@@ -54,9 +54,8 @@ final class ProtobufParserFuzzTest implements FuzzSuite {
                                 SchemaCatalog.builtIn().require(definition))
                         .object();
         // An accepted object is stored as JSON, and served as protobuf again.
-        assertDoesNotThrow(
-                () ->
-                        ObjectMessage.require(definition)
-                                .write((ObjectNode) Json.parse(Json.write(object))));
+        assertDoesNotThrow(() ->
+                ObjectMessage.require(definition)
+                        .write((ObjectNode) Json.parse(Json.write(object))));
     }
 }

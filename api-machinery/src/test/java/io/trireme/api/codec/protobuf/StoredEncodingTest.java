@@ -23,10 +23,10 @@ class StoredEncodingTest {
         String set = "{\"f:ä\":{\"k:{\\\"a\\\":\\\"}\\\"}\":{}}}";
         byte[] json =
                 """
-    {"kind":"ControllerRevision","apiVersion":"apps/v1",
-     "metadata":{"name":"é","managedFields":[{"fieldsV1":%1$s},{"fieldsV1":null},{"fieldsV1":{}}]},
-     "data":{"managedFields":[{"fieldsV1":%1$s}],"metadata":{"managedFields":[{"fieldsV1":%1$s}]}}}
-    """
+                {"kind":"ControllerRevision","apiVersion":"apps/v1",
+                 "metadata":{"name":"é","managedFields":[{"fieldsV1":%1$s},{"fieldsV1":null},{"fieldsV1":{}}]},
+                 "data":{"managedFields":[{"fieldsV1":%1$s}],"metadata":{"managedFields":[{"fieldsV1":%1$s}]}}}
+                """
                         .formatted(set)
                         .getBytes(UTF_8);
         var whole = (ObjectNode) Json.parse(json);

@@ -131,18 +131,16 @@ class DefaultsTest {
     private static JsonNode sortedLike(JsonNode model, JsonNode node) {
         if (model instanceof ObjectNode wanted && node instanceof ObjectNode object) {
             var sorted = JSON.createObjectNode();
-            wanted.forEachEntry(
-                    (name, value) -> {
-                        if (object.has(name)) {
-                            sorted.set(name, sortedLike(value, object.get(name)));
-                        }
-                    });
-            object.forEachEntry(
-                    (name, value) -> {
-                        if (!sorted.has(name)) {
-                            sorted.set(name, value);
-                        }
-                    });
+            wanted.forEachEntry((name, value) -> {
+                if (object.has(name)) {
+                    sorted.set(name, sortedLike(value, object.get(name)));
+                }
+            });
+            object.forEachEntry((name, value) -> {
+                if (!sorted.has(name)) {
+                    sorted.set(name, value);
+                }
+            });
             return sorted;
         }
         if (model instanceof ArrayNode wanted

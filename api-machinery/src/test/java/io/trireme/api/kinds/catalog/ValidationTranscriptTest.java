@@ -56,13 +56,12 @@ class ValidationTranscriptTest {
         for (var exchange :
                 Transcript.read("transcripts/validation.txt", ValidationTranscriptTest::unmasked)) {
             prepare(exchange)
-                    .forEach(
-                            test -> {
-                                if (KnownDifferences.of(test.getDisplayName())) {
-                                    return;
-                                }
-                                tests.add(test);
-                            });
+                    .forEach(test -> {
+                        if (KnownDifferences.of(test.getDisplayName())) {
+                            return;
+                        }
+                        tests.add(test);
+                    });
             remember(exchange);
         }
         return tests.stream();
@@ -135,14 +134,13 @@ class ValidationTranscriptTest {
             return patch;
         }
         var result = target instanceof ObjectNode object ? object : changes.objectNode();
-        changes.forEachEntry(
-                (name, value) -> {
-                    if (value.isNull()) {
-                        result.remove(name);
-                    } else {
-                        result.set(name, merged(result.path(name), value));
-                    }
-                });
+        changes.forEachEntry((name, value) -> {
+            if (value.isNull()) {
+                result.remove(name);
+            } else {
+                result.set(name, merged(result.path(name), value));
+            }
+        });
         return result;
     }
 
@@ -221,14 +219,8 @@ class ValidationTranscriptTest {
             }
         }
         var actual = new ArrayList<String>();
-        errors.forEach(
-                error ->
-                        actual.add(
-                                error.field()
-                                        + ": "
-                                        + error.reason().wire()
-                                        + ": "
-                                        + error.message()));
+        errors.forEach(error ->
+                actual.add(error.field() + ": " + error.reason().wire() + ": " + error.message()));
         expected.sort(Comparator.naturalOrder());
         actual.sort(Comparator.naturalOrder());
         assertEquals(String.join("\n", expected), String.join("\n", actual));
@@ -242,10 +234,8 @@ class ValidationTranscriptTest {
         return message.contains("pod updates may not change fields")
                 ? SPEC_LINE
                         .matcher(message)
-                        .replaceAll(
-                                line ->
-                                        line.group(1)
-                                                + (Integer.parseInt(line.group(2)) - UNSHOWN_LINES))
+                        .replaceAll(line ->
+                                line.group(1) + (Integer.parseInt(line.group(2)) - UNSHOWN_LINES))
                 : message;
     }
 

@@ -76,12 +76,12 @@ final class CustomTables {
                                 switch (name) {
                                     case "s" ->
                                             """
-                                    {"metadata": {"name": "s"},
-                                     "spec": {"color": "red", "half": 0.5, "size": 6,
-                                      "when": "2024-01-01T00:00:00Z"},
-                                     "status": {"conditions": [{"status": "True",
-                                      "type": "Ready"}], "phase": "Up", "ready": true}}
-                                    """;
+                                            {"metadata": {"name": "s"},
+                                             "spec": {"color": "red", "half": 0.5, "size": 6,
+                                              "when": "2024-01-01T00:00:00Z"},
+                                             "status": {"conditions": [{"status": "True",
+                                              "type": "Ready"}], "phase": "Up", "ready": true}}
+                                            """;
                                     case "s2" -> "{\"metadata\": {\"name\": \"s2\"}, \"spec\": {}}";
                                     case String other ->
                                             "{\"metadata\": {\"name\": \"" + other + "\"}}";

@@ -71,17 +71,16 @@ class CustomTranscriptTest {
         for (var recorded : RecordedExchanges.read("crd.txt")) {
             var exchange = timed(recorded);
             replay(exchange)
-                    .ifPresent(
-                            run ->
-                                    tests.add(
-                                            DynamicTest.dynamicTest(
-                                                    exchange.title()
-                                                            + " #"
-                                                            + tests.size()
-                                                            + " "
-                                                            + exchange.requestBody()
-                                                                    .replaceAll("\\s+", " "),
-                                                    run::run)));
+                    .ifPresent(run ->
+                            tests.add(
+                                    DynamicTest.dynamicTest(
+                                            exchange.title()
+                                                    + " #"
+                                                    + tests.size()
+                                                    + " "
+                                                    + exchange.requestBody()
+                                                            .replaceAll("\\s+", " "),
+                                            run::run)));
             remember(exchange);
         }
         assertTrue(tests.size() >= REPLAYED_MIN, "replayed: " + tests.size());
@@ -177,32 +176,26 @@ class CustomTranscriptTest {
             KindRules rules) {
         return switch (exchange.method()) {
             case "POST" ->
-                    Optional.of(
+                    Optional.of(() ->
+                            compare(
+                                    exchange,
+                                    () -> decode(exchange, schema, kind),
+                                    object -> create(rules, object)));
+            case "PUT" ->
+                    before.map(old ->
                             () ->
                                     compare(
                                             exchange,
                                             () -> decode(exchange, schema, kind),
-                                            object -> create(rules, object)));
-            case "PUT" ->
-                    before.map(
-                            old ->
+                                            object -> update(rules, object, old, status)));
+            case "PATCH" ->
+                    exchange.contentType().contains("merge-patch")
+                            ? before.map(old ->
                                     () ->
                                             compare(
                                                     exchange,
-                                                    () -> decode(exchange, schema, kind),
-                                                    object -> update(rules, object, old, status)));
-            case "PATCH" ->
-                    exchange.contentType().contains("merge-patch")
-                            ? before.map(
-                                    old ->
-                                            () ->
-                                                    compare(
-                                                            exchange,
-                                                            () -> patched(exchange, schema, old),
-                                                            object ->
-                                                                    update(
-                                                                            rules, object, old,
-                                                                            status)))
+                                                    () -> patched(exchange, schema, old),
+                                                    object -> update(rules, object, old, status)))
                             : Optional.empty();
             default -> Optional.empty();
         };

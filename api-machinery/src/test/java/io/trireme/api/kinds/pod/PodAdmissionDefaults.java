@@ -41,11 +41,10 @@ public final class PodAdmissionDefaults {
     private static void tolerate(ObjectNode spec, String taint) {
         boolean tolerated =
                 Fields.objects(spec, "tolerations").stream()
-                        .anyMatch(
-                                one ->
-                                        List.of("", taint).contains(Fields.text(one, "key"))
-                                                && List.of("", "NoExecute")
-                                                        .contains(Fields.text(one, "effect")));
+                        .anyMatch(one ->
+                                List.of("", taint).contains(Fields.text(one, "key"))
+                                        && List.of("", "NoExecute")
+                                                .contains(Fields.text(one, "effect")));
         if (!tolerated) {
             spec.withArray("tolerations")
                     .addObject()

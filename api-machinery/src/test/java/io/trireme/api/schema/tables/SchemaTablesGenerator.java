@@ -42,22 +42,20 @@ public final class SchemaTablesGenerator {
         // Kinds that live in every group (DeleteOptions, WatchEvent) name all groups in v2 only.
         JsonNode v2 = read(openapi.resolve("v2.json.gz")).path("definitions");
         TreeSet<String> kinds = new TreeSet<>();
-        definitions.forEach(
-                (name, definition) -> {
-                    JsonNode declared = v2.path(name).path(KINDS);
-                    if (declared.isArray()) {
-                        definition.set(KINDS, declared);
-                        kinds.add(kindLine(declared.get(0), name));
-                    }
-                });
+        definitions.forEach((name, definition) -> {
+            JsonNode declared = v2.path(name).path(KINDS);
+            if (declared.isArray()) {
+                definition.set(KINDS, declared);
+                kinds.add(kindLine(declared.get(0), name));
+            }
+        });
         TreeMap<String, StringBuilder> tables = new TreeMap<>();
-        definitions.forEach(
-                (name, definition) ->
-                        tables.computeIfAbsent(table(name) + ".tsv", _ -> new StringBuilder())
-                                .append(name)
-                                .append('\t')
-                                .append(MAPPER.writeValueAsString(definition))
-                                .append('\n'));
+        definitions.forEach((name, definition) ->
+                tables.computeIfAbsent(table(name) + ".tsv", _ -> new StringBuilder())
+                        .append(name)
+                        .append('\t')
+                        .append(MAPPER.writeValueAsString(definition))
+                        .append('\n'));
         TreeMap<String, String> files = new TreeMap<>();
         tables.forEach((file, text) -> files.put(file, text.toString()));
         files.put("kinds.tsv", String.join("\n", kinds) + "\n");

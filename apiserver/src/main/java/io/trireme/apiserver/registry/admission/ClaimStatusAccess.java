@@ -48,13 +48,12 @@ final class ClaimStatusAccess implements Admission {
                     new Attributes(
                             request.user(), verb, true, "", GROUP, CLAIMS, "binding", "", "");
             findDenial(binding, List.of(verb))
-                    .ifPresent(
-                            denial ->
-                                    errors.add(
-                                            FieldError.forbidden(
-                                                    "status.allocation",
-                                                    "changing status.allocation or status.reservedFor "
-                                                            + denial)));
+                    .ifPresent(denial ->
+                            errors.add(
+                                    FieldError.forbidden(
+                                            "status.allocation",
+                                            "changing status.allocation or status.reservedFor "
+                                                    + denial)));
         }
         // A deallocation drops the reports of all drivers.
         if (Fields.has(status, "allocation")) {
@@ -75,12 +74,11 @@ final class ClaimStatusAccess implements Admission {
                                 name,
                                 "");
                 findDenial(driver, verbs)
-                        .ifPresent(
-                                denial ->
-                                        errors.add(
-                                                FieldError.forbidden(
-                                                        "status.devices",
-                                                        "changing status.devices " + denial)));
+                        .ifPresent(denial ->
+                                errors.add(
+                                        FieldError.forbidden(
+                                                "status.devices",
+                                                "changing status.devices " + denial)));
             }
         }
         if (!errors.isEmpty()) {

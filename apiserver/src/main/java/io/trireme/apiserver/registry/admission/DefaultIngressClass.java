@@ -46,9 +46,8 @@ public final class DefaultIngressClass implements Admission {
         cached.stream(CLASSES, "")
                 .filter(DefaultIngressClass::isDefault)
                 .min(
-                        Comparator.comparing(
-                                        (ObjectNode one) ->
-                                                ObjectMeta.text(one, "creationTimestamp"))
+                        Comparator.comparing((ObjectNode one) ->
+                                        ObjectMeta.text(one, "creationTimestamp"))
                                 .reversed()
                                 .thenComparing(ObjectMeta::name))
                 .ifPresent(one -> spec.put("ingressClassName", ObjectMeta.name(one)));

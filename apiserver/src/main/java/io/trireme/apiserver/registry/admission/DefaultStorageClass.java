@@ -49,10 +49,8 @@ public final class DefaultStorageClass implements Admission {
 
     private static boolean isDefault(ObjectNode storageClass) {
         return DEFAULT_ANNOTATIONS.stream()
-                .anyMatch(
-                        name ->
-                                Fields.text(storageClass, "metadata", "annotations", name)
-                                        .equals("true"));
+                .anyMatch(name ->
+                        Fields.text(storageClass, "metadata", "annotations", name).equals("true"));
     }
 
     private static String created(ObjectNode storageClass) {

@@ -66,10 +66,9 @@ final class ExternalIpAccess implements Admission {
         Optional<Port> otherPort =
                 ports.stream().filter(port -> !WEB_PORTS.contains(port.number())).findFirst();
         return addresses.stream()
-                .flatMap(
-                        address ->
-                                (nodes.contains(address) ? otherPort : anyPort)
-                                        .map(port -> address + " port " + port.number()).stream())
+                .flatMap(address ->
+                        (nodes.contains(address) ? otherPort : anyPort)
+                                .map(port -> address + " port " + port.number()).stream())
                 .findFirst();
     }
 

@@ -74,11 +74,10 @@ public record MatchConstraints(
      */
     public Optional<ResourceDefinition> match(AdmissionRequest request, Surroundings around) {
         return match(rules, request, around)
-                .filter(
-                        _ ->
-                                match(excluded, request, around).isEmpty()
-                                        && selects(request)
-                                        && selectsNamespace(request, around));
+                .filter(_ ->
+                        match(excluded, request, around).isEmpty()
+                                && selects(request)
+                                && selectsNamespace(request, around));
     }
 
     private Optional<ResourceDefinition> match(

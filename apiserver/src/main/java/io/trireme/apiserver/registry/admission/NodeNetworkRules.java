@@ -23,16 +23,12 @@ record NodeNetworkRules(ObjectReader cached) {
         }
         // A WireGuard device has one peer for each key, so a copy could cut the key's owner off.
         return findNewValue(request, KEY_ANNOTATION)
-                .flatMap(
-                        key ->
-                                cached.stream(request.resource(), "")
-                                        .filter(
-                                                other ->
-                                                        annotation(other, KEY_ANNOTATION)
-                                                                .equals(key))
-                                        .map(other -> Fields.text(other, "metadata", "name"))
-                                        .filter(owner -> !owner.equals(node))
-                                        .findFirst())
+                .flatMap(key ->
+                        cached.stream(request.resource(), "")
+                                .filter(other -> annotation(other, KEY_ANNOTATION).equals(key))
+                                .map(other -> Fields.text(other, "metadata", "name"))
+                                .filter(owner -> !owner.equals(node))
+                                .findFirst())
                 .map(owner -> notAllowed + "use the WireGuard key of node \"" + owner + "\"");
     }
 

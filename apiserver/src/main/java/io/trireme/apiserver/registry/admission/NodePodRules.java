@@ -41,12 +41,11 @@ record NodePodRules(LiveReader live) {
                                     node,
                                     request.before()
                                             .map(JsonNode.class::cast)
-                                            .orElseGet(
-                                                    () ->
-                                                            require(
-                                                                    request.resource(),
-                                                                    request.namespace(),
-                                                                    request.name()))),
+                                            .orElseGet(() ->
+                                                    require(
+                                                            request.resource(),
+                                                            request.namespace(),
+                                                            request.name()))),
                             "node "
                                     + node
                                     + " can only evict pods with spec.nodeName set to itself");

@@ -54,11 +54,8 @@ public final class PodPriority implements Admission {
                         .filter(policy -> !policy.isEmpty())
                         .orElse("PreemptLowerPriority");
         if (name.isEmpty()) {
-            found.ifPresent(
-                    one ->
-                            spec.put(
-                                    "priorityClassName",
-                                    one.path("metadata").path("name").asString("")));
+            found.ifPresent(one ->
+                    spec.put("priorityClassName", one.path("metadata").path("name").asString("")));
         }
         var given = spec.path("priority");
         if (given.isNumber() && given.asInt() != value) {
@@ -141,10 +138,8 @@ public final class PodPriority implements Admission {
     private ObjectNode classNamed(AdmissionRequest request, String name) {
         return cached.find(CLASSES, "", name)
                 .or(() -> live.read(CLASSES, "", name))
-                .orElseThrow(
-                        () ->
-                                request.forbidden(
-                                        "no PriorityClass with name " + name + " was found"));
+                .orElseThrow(() ->
+                        request.forbidden("no PriorityClass with name " + name + " was found"));
     }
 
     /** Of several default classes the one with the lowest value counts. */

@@ -72,10 +72,8 @@ public final class PodRuntimeClass implements Admission {
         boolean same =
                 own.keySet().equals(fixed.keySet())
                         && own.entrySet().stream()
-                                .allMatch(
-                                        one ->
-                                                one.getValue().compareTo(fixed.get(one.getKey()))
-                                                        == 0);
+                                .allMatch(one ->
+                                        one.getValue().compareTo(fixed.get(one.getKey())) == 0);
         if (!same) {
             throw rejected(
                     request,

@@ -114,11 +114,10 @@ final class PodSecretReferences {
         return references.stream()
                 .filter(one -> !listed.contains(one.secret()))
                 .findFirst()
-                .map(
-                        one ->
-                                one.subject()
-                                        + " secret.secretName="
-                                        + notAllowed(one.secret(), account, "secret"));
+                .map(one ->
+                        one.subject()
+                                + " secret.secretName="
+                                + notAllowed(one.secret(), account, "secret"));
     }
 
     private static Optional<String> findUnlistedPullSecret(JsonNode spec, ObjectNode account) {
@@ -127,12 +126,11 @@ final class PodSecretReferences {
         return used.stream()
                 .filter(name -> !listed.contains(name))
                 .findFirst()
-                .map(
-                        name ->
-                                "imagePullSecrets["
-                                        + used.indexOf(name)
-                                        + "].name="
-                                        + notAllowed(name, account, "imagePullSecret"));
+                .map(name ->
+                        "imagePullSecrets["
+                                + used.indexOf(name)
+                                + "].name="
+                                + notAllowed(name, account, "imagePullSecret"));
     }
 
     private static String notAllowed(String secret, ObjectNode account, String type) {

@@ -54,20 +54,18 @@ final class RangeLimits {
                 continue;
             }
             Amounts.of(limit.path("min"))
-                    .forEach(
-                            (name, bound) ->
-                                    limits.min(
-                                            name + " usage per PersistentVolumeClaim is " + bound,
-                                            bound,
-                                            find(requests, name),
-                                            Optional.empty()));
+                    .forEach((name, bound) ->
+                            limits.min(
+                                    name + " usage per PersistentVolumeClaim is " + bound,
+                                    bound,
+                                    find(requests, name),
+                                    Optional.empty()));
             Amounts.of(limit.path("max"))
-                    .forEach(
-                            (name, bound) ->
-                                    limits.maxRequest(
-                                            name + " usage per PersistentVolumeClaim is " + bound,
-                                            bound,
-                                            find(requests, name)));
+                    .forEach((name, bound) ->
+                            limits.maxRequest(
+                                    name + " usage per PersistentVolumeClaim is " + bound,
+                                    bound,
+                                    find(requests, name)));
         }
         return limits.broken;
     }
@@ -80,29 +78,26 @@ final class RangeLimits {
             ObjectNode limit, Map<String, Quantity> requests, Map<String, Quantity> limits) {
         String per = " per " + Fields.text(limit, "type") + " is ";
         Amounts.of(limit.path("min"))
-                .forEach(
-                        (name, bound) ->
-                                min(
-                                        name + " usage" + per + bound,
-                                        bound,
-                                        find(requests, name),
-                                        find(limits, name)));
+                .forEach((name, bound) ->
+                        min(
+                                name + " usage" + per + bound,
+                                bound,
+                                find(requests, name),
+                                find(limits, name)));
         Amounts.of(limit.path("max"))
-                .forEach(
-                        (name, bound) ->
-                                max(
-                                        name + " usage" + per + bound,
-                                        bound,
-                                        find(requests, name),
-                                        find(limits, name)));
+                .forEach((name, bound) ->
+                        max(
+                                name + " usage" + per + bound,
+                                bound,
+                                find(requests, name),
+                                find(limits, name)));
         Amounts.of(limit.path("maxLimitRequestRatio"))
-                .forEach(
-                        (name, bound) ->
-                                ratio(
-                                        name + " max limit to request ratio" + per + bound,
-                                        bound,
-                                        find(requests, name),
-                                        find(limits, name)));
+                .forEach((name, bound) ->
+                        ratio(
+                                name + " max limit to request ratio" + per + bound,
+                                bound,
+                                find(requests, name),
+                                find(limits, name)));
     }
 
     private void min(

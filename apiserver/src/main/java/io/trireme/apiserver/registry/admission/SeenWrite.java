@@ -67,10 +67,8 @@ public record SeenWrite(
         return request.target()
                 .versions()
                 .find(object, from.schema(), apiVersion)
-                .orElseThrow(
-                        () ->
-                                new ApiStatusException(
-                                        ApiStatus.internal("no version " + apiVersion)))
+                .orElseThrow(() ->
+                        new ApiStatusException(ApiStatus.internal("no version " + apiVersion)))
                 .object();
     }
 

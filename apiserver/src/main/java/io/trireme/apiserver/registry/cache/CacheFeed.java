@@ -301,14 +301,11 @@ public final class CacheFeed implements AutoCloseable {
         var ofFixedCache =
                 events.stream()
                         .collect(
-                                Collectors.partitioningBy(
-                                        event ->
-                                                StorageKeys.split(event.key())
-                                                        .filter(
-                                                                split ->
-                                                                        cachesByPrefix.containsKey(
-                                                                                split.prefix()))
-                                                        .isPresent()));
+                                Collectors.partitioningBy(event ->
+                                        StorageKeys.split(event.key())
+                                                .filter(split ->
+                                                        cachesByPrefix.containsKey(split.prefix()))
+                                                .isPresent()));
         dispatch(ofFixedCache.get(true));
         fill(Long.MAX_VALUE);
         dispatch(ofFixedCache.get(false));

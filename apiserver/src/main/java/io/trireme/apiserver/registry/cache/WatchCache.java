@@ -278,14 +278,13 @@ public final class WatchCache {
                             ? Optional.of(index(change.path(), put.entry()))
                             : Optional.empty());
         }
-        change(
-                () -> {
-                    var next = present;
-                    for (int i = 0; i < changes.size(); i++) {
-                        next = apply(next, changes.get(i), indexed.get(i));
-                    }
-                    present = next;
-                });
+        change(() -> {
+            var next = present;
+            for (int i = 0; i < changes.size(); i++) {
+                next = apply(next, changes.get(i), indexed.get(i));
+            }
+            present = next;
+        });
         groupListeners.forEach(listener -> changedGroups.forEach(listener::changed));
         changedGroups.clear();
         for (var listener : objectListeners) {
@@ -391,13 +390,12 @@ public final class WatchCache {
 
     /** Starts anew from a state of the store; watchers of before are overtaken. */
     void replace(Snapshot next, Revision revision) {
-        change(
-                () -> {
-                    present = next.at(revision);
-                    long lost = events.end();
-                    events.clear(revision);
-                    waiters.wakeAll(lost);
-                });
+        change(() -> {
+            present = next.at(revision);
+            long lost = events.end();
+            events.clear(revision);
+            waiters.wakeAll(lost);
+        });
         groupListeners.forEach(GroupListener::reloaded);
         objectListeners.forEach(listener -> listener.accept(Optional.empty()));
         listeners.forEach(Runnable::run);
@@ -410,10 +408,9 @@ public final class WatchCache {
 
     /** The resource is gone, or is kept in another cache now: watchers end after what is here. */
     public void close() {
-        change(
-                () -> {
-                    closed = true;
-                    waiters.wakeAll(events.end());
-                });
+        change(() -> {
+            closed = true;
+            waiters.wakeAll(events.end());
+        });
     }
 }

@@ -27,10 +27,8 @@ final class KubeletQuery {
     String encoded() {
         String all =
                 values.entrySet().stream()
-                        .flatMap(
-                                entry ->
-                                        entry.getValue().stream()
-                                                .map(value -> pair(entry.getKey(), value)))
+                        .flatMap(entry ->
+                                entry.getValue().stream().map(value -> pair(entry.getKey(), value)))
                         .collect(Collectors.joining("&"));
         return all.isEmpty() ? "" : "?" + all;
     }

@@ -66,13 +66,12 @@ record PodLogOptions(
         var errors = new ArrayList<FieldError>();
         tailLines
                 .filter(lines -> lines < 0)
-                .ifPresent(
-                        lines ->
-                                errors.add(
-                                        FieldError.invalid(
-                                                "tailLines",
-                                                Long.toString(lines),
-                                                "must be greater than or equal to 0")));
+                .ifPresent(lines ->
+                        errors.add(
+                                FieldError.invalid(
+                                        "tailLines",
+                                        Long.toString(lines),
+                                        "must be greater than or equal to 0")));
         limitBytes
                 .filter(bytes -> bytes < 1)
                 .ifPresent(bytes -> errors.add(notPositive("limitBytes", bytes)));
@@ -101,12 +100,11 @@ record PodLogOptions(
         query.flag("previous", previous);
         query.flag("timestamps", timestamps);
         sinceSeconds.ifPresent(seconds -> query.add("sinceSeconds", Long.toString(seconds)));
-        sinceTime.ifPresent(
-                time ->
-                        query.add(
-                                "sinceTime",
-                                DateTimeFormatter.ISO_INSTANT.format(
-                                        time.truncatedTo(ChronoUnit.SECONDS))));
+        sinceTime.ifPresent(time ->
+                query.add(
+                        "sinceTime",
+                        DateTimeFormatter.ISO_INSTANT.format(
+                                time.truncatedTo(ChronoUnit.SECONDS))));
         tailLines.ifPresent(lines -> query.add("tailLines", Long.toString(lines)));
         limitBytes.ifPresent(bytes -> query.add("limitBytes", Long.toString(bytes)));
         return query.encoded();

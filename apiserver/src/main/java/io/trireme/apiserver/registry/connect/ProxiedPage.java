@@ -42,12 +42,11 @@ record ProxiedPage(UpstreamReply upstream, UnaryOperator<String> rewriter) imple
 
     ApiReply reply(HttpHeaders headers) {
         var kept = HttpHeaders.builder();
-        headers.forEach(
-                (name, value) -> {
-                    if (!OUTDATED_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
-                        kept.add(name, value);
-                    }
-                });
+        headers.forEach((name, value) -> {
+            if (!OUTDATED_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
+                kept.add(name, value);
+            }
+        });
         return new ApiReply.Streaming(upstream.status(), kept.build(), this);
     }
 

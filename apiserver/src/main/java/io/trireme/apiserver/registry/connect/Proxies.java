@@ -105,15 +105,14 @@ final class Proxies {
 
     private static HttpHeaders headers(HttpHeaders sent, UnaryOperator<String> rewriter) {
         var headers = HttpHeaders.builder();
-        sent.forEach(
-                (name, value) -> {
-                    String lower = name.toLowerCase(Locale.ROOT);
-                    if (lower.equals("location")) {
-                        headers.add(name, rewriter.apply(value));
-                    } else if (!lower.startsWith(CROSS_ORIGIN)) {
-                        headers.add(name, value);
-                    }
-                });
+        sent.forEach((name, value) -> {
+            String lower = name.toLowerCase(Locale.ROOT);
+            if (lower.equals("location")) {
+                headers.add(name, rewriter.apply(value));
+            } else if (!lower.startsWith(CROSS_ORIGIN)) {
+                headers.add(name, value);
+            }
+        });
         return headers.build();
     }
 

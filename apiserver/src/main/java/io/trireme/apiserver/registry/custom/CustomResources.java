@@ -178,19 +178,15 @@ public final class CustomResources {
                         : new AtomicBoolean();
         var resources =
                 definition.versions().stream()
-                        .map(
-                                version ->
-                                        new Resource(
-                                                version.definition(),
-                                                version.rules(),
-                                                definition.groupResource(),
-                                                new CustomView(
-                                                        version,
-                                                        definition,
-                                                        converter,
-                                                        superseded::get),
-                                                Effects.NONE,
-                                                cache))
+                        .map(version ->
+                                new Resource(
+                                        version.definition(),
+                                        version.rules(),
+                                        definition.groupResource(),
+                                        new CustomView(
+                                                version, definition, converter, superseded::get),
+                                        Effects.NONE,
+                                        cache))
                         .toList();
         return new Served(object.revision(), definition, cache, resources, superseded);
     }

@@ -92,20 +92,17 @@ public final class ServedResources implements ResourceCatalog {
                 ? List.of()
                 : current.byStorage().get(own.storage()).stream()
                         .filter(other -> !other.definition().kind().equals(definition.kind()))
-                        .filter(
-                                other ->
-                                        other.definition().custom().isPresent()
-                                                == definition.custom().isPresent())
+                        .filter(other ->
+                                other.definition().custom().isPresent()
+                                        == definition.custom().isPresent())
                         .toList();
     }
 
     /** Whether it is declared, though it may have no objects of its own: bindings and the like. */
     public boolean declares(GroupVersion version, String plural) {
         return present.definitions().stream()
-                .anyMatch(
-                        one ->
-                                one.kind().groupVersion().equals(version)
-                                        && one.plural().equals(plural));
+                .anyMatch(one ->
+                        one.kind().groupVersion().equals(version) && one.plural().equals(plural));
     }
 
     /** Whether a built-in resource has this name, in any version. */

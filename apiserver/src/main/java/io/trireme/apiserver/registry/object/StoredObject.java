@@ -95,12 +95,11 @@ public record StoredObject(
         return body instanceof StoredJson json
                 ? json
                 : body.find()
-                        .orElseThrow(
-                                () ->
-                                        Failures.expired(
-                                                "too old resource version: the object as of "
-                                                        + revision
-                                                        + " has been compacted"));
+                        .orElseThrow(() ->
+                                Failures.expired(
+                                        "too old resource version: the object as of "
+                                                + revision
+                                                + " has been compacted"));
     }
 
     /**

@@ -111,10 +111,8 @@ public final class MutatingPolicies implements Reviewer, AutoCloseable {
         private ApiStatusException denial(
                 Policy<PolicyMutations> policy, Optional<Binding> binding, String why) {
             String subject =
-                    binding.map(
-                                    one ->
-                                            "'%s' with binding '%s'"
-                                                    .formatted(policy.name(), one.name()))
+                    binding.map(one ->
+                                    "'%s' with binding '%s'".formatted(policy.name(), one.name()))
                             .orElse('"' + policy.name() + '"');
             String message = "policy " + subject + " denied request: " + why;
             var resource = request.resource();

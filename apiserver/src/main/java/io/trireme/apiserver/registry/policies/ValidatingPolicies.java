@@ -69,12 +69,11 @@ public final class ValidatingPolicies implements Reviewer, AutoCloseable {
             var policy = invocation.policy();
             policy.program()
                     .findingsByIndex(values)
-                    .forEach(
-                            (index, finding) -> {
-                                if (!(finding.failed() && policy.mayFail())) {
-                                    report(invocation, index, finding);
-                                }
-                            });
+                    .forEach((index, finding) -> {
+                        if (!(finding.failed() && policy.mayFail())) {
+                            report(invocation, index, finding);
+                        }
+                    });
             for (var annotation : policy.program().auditAnnotations(values)) {
                 if (!annotation.failed()) {
                     annotations

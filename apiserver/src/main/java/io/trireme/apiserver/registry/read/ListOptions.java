@@ -66,10 +66,8 @@ public record ListOptions(
                 sendInitial,
                 Optional.of(number(query.text("timeoutSeconds")))
                         .filter(seconds -> seconds > 0)
-                        .map(
-                                seconds ->
-                                        Duration.ofSeconds(
-                                                Math.min(seconds, TIMEOUT_SECONDS_MAX))));
+                        .map(seconds ->
+                                Duration.ofSeconds(Math.min(seconds, TIMEOUT_SECONDS_MAX))));
     }
 
     /** All objects of a namespace, or of all if it is empty, as they are now. */

@@ -107,24 +107,22 @@ final class ListWriter {
         var head = renderer.listTree(form, metadata);
         byte[] listMetadata = ListPieces.metadata(metadata);
         var itemBytes = new AtomicLong();
-        objects.forEach(
-                (object, _) ->
-                        itemBytes.addAndGet(ListPieces.itemBytes(renderer.content(form, object))));
+        objects.forEach((object, _) ->
+                itemBytes.addAndGet(ListPieces.itemBytes(renderer.content(form, object))));
         out.append(
                 Envelope.head(
                         head.path("apiVersion").asString(""),
                         head.path("kind").asString(""),
                         listMetadata.length + itemBytes.get()));
         out.append(listMetadata);
-        objects.forEach(
-                (object, _) ->
-                        out.append(
-                                object,
-                                bytes -> {
-                                    byte[] content = renderer.content(form, object);
-                                    itemBytes.addAndGet(-ListPieces.itemBytes(content));
-                                    ListPieces.appendItem(content, bytes);
-                                }));
+        objects.forEach((object, _) ->
+                out.append(
+                        object,
+                        bytes -> {
+                            byte[] content = renderer.content(form, object);
+                            itemBytes.addAndGet(-ListPieces.itemBytes(content));
+                            ListPieces.appendItem(content, bytes);
+                        }));
         if (itemBytes.get() != 0) {
             throw new IOException("the items of a list changed their size while it was sent");
         }

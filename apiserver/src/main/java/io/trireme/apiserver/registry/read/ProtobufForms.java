@@ -10,11 +10,9 @@ final class ProtobufForms {
 
     private static ObjectMessage message(ObjectNode object) {
         return ObjectMessage.of(object)
-                .orElseThrow(
-                        () ->
-                                new IllegalStateException(
-                                        object.path("kind").asString("")
-                                                + " has no protobuf form"));
+                .orElseThrow(() ->
+                        new IllegalStateException(
+                                object.path("kind").asString("") + " has no protobuf form"));
     }
 
     /** A whole body. */

@@ -94,10 +94,9 @@ public record Selection(
             }
             boolean plain =
                     known.keySet().stream()
-                            .allMatch(
-                                    key ->
-                                            key.equals("metadata.name")
-                                                    || key.equals("metadata.namespace"));
+                            .allMatch(key ->
+                                    key.equals("metadata.name")
+                                            || key.equals("metadata.namespace"));
             throw Failures.badRequest(
                     plain
                             ? GoText.quoted(field)

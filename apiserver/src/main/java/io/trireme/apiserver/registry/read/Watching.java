@@ -212,10 +212,9 @@ public final class Watching {
             out = new ReplyBuffer(sink, memory);
             timeout =
                     options.timeout()
-                            .orElseGet(
-                                    () ->
-                                            TIMEOUT_MIN.plusSeconds(
-                                                    clock.below((int) TIMEOUT_MIN.toSeconds())));
+                            .orElseGet(() ->
+                                    TIMEOUT_MIN.plusSeconds(
+                                            clock.below((int) TIMEOUT_MIN.toSeconds())));
         }
 
         void run() throws IOException, InterruptedException {
@@ -250,9 +249,8 @@ public final class Watching {
                             .toList();
             var objects = new ServedObjects(resource, new CachedObjects(selected), memory);
             var first = new Renderer(objects.resource(), clock);
-            objects.forEach(
-                    (object, _) ->
-                            out.append(object, bytes -> lines.appendInitial(object, first, bytes)));
+            objects.forEach((object, _) ->
+                    out.append(object, bytes -> lines.appendInitial(object, first, bytes)));
 
             sentRevision = start.revision().value();
             if (options.sendInitialEvents().orElse(false) && options.allowBookmarks()) {

@@ -126,20 +126,18 @@ final class AllocationRepair implements Chore {
             claimAddresses(service.getKey(), service.getValue(), addresses);
             claimPorts(service.getKey(), service.getValue(), ports);
         }
-        addresses.forEach(
-                (address, entry) -> {
-                    var owner = seen.getOrDefault(text(entry), Seen.NOTHING);
-                    if (!owner.addresses().contains(address)) {
-                        drop(addressClaims.key(address), entry.modified(), text(entry), owner);
-                    }
-                });
-        ports.forEach(
-                (port, entry) -> {
-                    var owner = seen.getOrDefault(text(entry), Seen.NOTHING);
-                    if (!owner.ports().contains(port)) {
-                        drop(portClaims.key(port), entry.modified(), text(entry), owner);
-                    }
-                });
+        addresses.forEach((address, entry) -> {
+            var owner = seen.getOrDefault(text(entry), Seen.NOTHING);
+            if (!owner.addresses().contains(address)) {
+                drop(addressClaims.key(address), entry.modified(), text(entry), owner);
+            }
+        });
+        ports.forEach((port, entry) -> {
+            var owner = seen.getOrDefault(text(entry), Seen.NOTHING);
+            if (!owner.ports().contains(port)) {
+                drop(portClaims.key(port), entry.modified(), text(entry), owner);
+            }
+        });
         withdraw(seen);
     }
 

@@ -208,10 +208,8 @@ final class ClusterAddresses {
         return ranges.ready().stream()
                 .filter(range -> range.holds(address))
                 .findFirst()
-                .map(
-                        range ->
-                                "provided IP is not in the valid range. The range of valid IPs is "
-                                        + range)
+                .map(range ->
+                        "provided IP is not in the valid range. The range of valid IPs is " + range)
                 .orElse("the provided network does not match the current range");
     }
 

@@ -194,13 +194,12 @@ final class NodePorts {
                         n -> Integer.toString(min + n),
                         port -> isOwn(write, Integer.parseInt(port)))
                 .map(n -> min + n)
-                .orElseThrow(
-                        () ->
-                                invalid(
-                                        write.service(),
-                                        field,
-                                        0,
-                                        "failed to allocate a nodePort: range is full"));
+                .orElseThrow(() ->
+                        invalid(
+                                write.service(),
+                                field,
+                                0,
+                                "failed to allocate a nodePort: range is full"));
     }
 
     private static boolean isOwn(Write write, int port) {

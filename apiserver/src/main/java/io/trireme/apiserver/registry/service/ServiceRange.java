@@ -29,10 +29,9 @@ public record ServiceRange(IpRange range, Optional<Compare> condition) {
         return IpRange.find(text)
                 .map(range -> new ServiceRange(range, Optional.empty()))
                 .filter(range -> range.count() > 0)
-                .orElseThrow(
-                        () ->
-                                new IllegalArgumentException(
-                                        "service address range " + text + " has no address"));
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "service address range " + text + " has no address"));
     }
 
     boolean isV4() {

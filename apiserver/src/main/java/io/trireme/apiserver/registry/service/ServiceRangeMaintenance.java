@@ -142,12 +142,10 @@ final class ServiceRangeMaintenance implements Chore {
             throws InterruptedException {
         boolean said =
                 Fields.objects(object, "status", "conditions").stream()
-                        .anyMatch(
-                                condition ->
-                                        Fields.text(condition, "type").equals("Ready")
-                                                && Fields.text(condition, "status").equals(status)
-                                                && Fields.text(condition, "message")
-                                                        .equals(message));
+                        .anyMatch(condition ->
+                                Fields.text(condition, "type").equals("Ready")
+                                        && Fields.text(condition, "status").equals(status)
+                                        && Fields.text(condition, "message").equals(message));
         if (said) {
             return;
         }

@@ -87,10 +87,9 @@ public final class ServiceRanges {
     private static boolean isReady(ObjectNode object) {
         return !ObjectMeta.deleting(object)
                 && Fields.objects(object, "status", "conditions").stream()
-                        .anyMatch(
-                                condition ->
-                                        Fields.text(condition, "type").equals("Ready")
-                                                && Fields.text(condition, "status").equals("True"));
+                        .anyMatch(condition ->
+                                Fields.text(condition, "type").equals("Ready")
+                                        && Fields.text(condition, "status").equals("True"));
     }
 
     static List<ServiceRange> of(ObjectNode object, Optional<Compare> condition) {

@@ -41,12 +41,11 @@ final class WebhookDenial {
                 Fields.text(details, "kind"),
                 Fields.text(details, "uid"),
                 Fields.objects(details, "causes").stream()
-                        .map(
-                                cause ->
-                                        new Cause(
-                                                Fields.text(cause, "reason"),
-                                                Fields.text(cause, "message"),
-                                                Fields.text(cause, "field")))
+                        .map(cause ->
+                                new Cause(
+                                        Fields.text(cause, "reason"),
+                                        Fields.text(cause, "message"),
+                                        Fields.text(cause, "field")))
                         .toList(),
                 (int) Fields.number(details, "retryAfterSeconds"));
     }

@@ -71,10 +71,9 @@ public final class BodyDecoder {
         switch (validation) {
             case STRICT ->
                     decoded.strictError()
-                            .ifPresent(
-                                    error -> {
-                                        throw refusal.apply(error);
-                                    });
+                            .ifPresent(error -> {
+                                throw refusal.apply(error);
+                            });
             case WARN -> decoded.warnings().forEach(warnings::add);
             case IGNORE -> {}
         }

@@ -46,11 +46,10 @@ public final class CollectionDeletion {
         var annotations = AuditAnnotations.current();
         List<Callable<Void>> deletes =
                 objects.stream()
-                        .<Callable<Void>>map(
-                                one ->
-                                        () ->
-                                                annotations.collect(
-                                                        () -> delete(whole, options, one, refused)))
+                        .<Callable<Void>>map(one ->
+                                () ->
+                                        annotations.collect(
+                                                () -> delete(whole, options, one, refused)))
                         .toList();
         var factory = Thread.ofVirtual().name("delete-collection-", 0).factory();
         int workers = objects.size() <= IN_ORDER_MAX ? 1 : AT_ONCE;
@@ -99,15 +98,13 @@ public final class CollectionDeletion {
     public static List<StoredObject> readableAfterwards(
             Resource resource, List<StoredObject> objects) {
         return objects.stream()
-                .map(
-                        object ->
-                                object.body() instanceof BodyInStore stored
-                                        ? new StoredObject(
-                                                new BodyWithFallback(
-                                                        stored,
-                                                        () -> Identity.of(object).json(resource)),
-                                                object.revision())
-                                        : object)
+                .map(object ->
+                        object.body() instanceof BodyInStore stored
+                                ? new StoredObject(
+                                        new BodyWithFallback(
+                                                stored, () -> Identity.of(object).json(resource)),
+                                        object.revision())
+                                : object)
                 .toList();
     }
 

@@ -46,10 +46,9 @@ final class CollectionFinalizers {
         }
         return options.propagation()
                 .map(policy -> policy == Propagation.ORPHAN)
-                .orElseGet(
-                        () ->
-                                present.contains(ORPHAN)
-                                        || (orphansByDefault && !present.contains(FOREGROUND)));
+                .orElseGet(() ->
+                        present.contains(ORPHAN)
+                                || (orphansByDefault && !present.contains(FOREGROUND)));
     }
 
     private static boolean waitsForDependents(DeleteOptions options, List<String> present) {

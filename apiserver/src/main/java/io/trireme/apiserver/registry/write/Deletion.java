@@ -285,13 +285,12 @@ public final class Deletion {
             var shown = StoredObject.of(after, look.revision());
             return new Step.Answer<>(new Deleted(shown, !stays));
         }
-        return new Step.Write<>(
-                () -> {
-                    var marked = mark(context, look, before, after);
-                    return stays
-                            ? marked.map(object -> new Deleted(object, false))
-                            : marked.flatMap(object -> removeMarked(context, object));
-                });
+        return new Step.Write<>(() -> {
+            var marked = mark(context, look, before, after);
+            return stays
+                    ? marked.map(object -> new Deleted(object, false))
+                    : marked.flatMap(object -> removeMarked(context, object));
+        });
     }
 
     private Step<Deleted> removal(WriteContext context, StoredObject look, ObjectNode object) {

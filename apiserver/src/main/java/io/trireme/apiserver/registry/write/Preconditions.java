@@ -93,31 +93,29 @@ public final class Preconditions {
         String uid = ObjectMeta.uid(object);
         options.preconditionUid()
                 .filter(asked -> !asked.equals(uid))
-                .ifPresent(
-                        asked -> {
-                            throw Failures.conflict(
-                                    kind,
-                                    context.name(),
-                                    "the UID in the precondition ("
-                                            + asked
-                                            + ") does not match the UID in record ("
-                                            + uid
-                                            + "). The object might have been deleted and then"
-                                            + " recreated");
-                        });
+                .ifPresent(asked -> {
+                    throw Failures.conflict(
+                            kind,
+                            context.name(),
+                            "the UID in the precondition ("
+                                    + asked
+                                    + ") does not match the UID in record ("
+                                    + uid
+                                    + "). The object might have been deleted and then"
+                                    + " recreated");
+                });
         options.preconditionVersion()
                 .filter(asked -> !asked.equals(revision.toString()))
-                .ifPresent(
-                        asked -> {
-                            throw Failures.conflict(
-                                    kind,
-                                    context.name(),
-                                    "the ResourceVersion in the precondition ("
-                                            + asked
-                                            + ") does not match the ResourceVersion in record ("
-                                            + revision
-                                            + "). The object might have been modified");
-                        });
+                .ifPresent(asked -> {
+                    throw Failures.conflict(
+                            kind,
+                            context.name(),
+                            "the ResourceVersion in the precondition ("
+                                    + asked
+                                    + ") does not match the ResourceVersion in record ("
+                                    + revision
+                                    + "). The object might have been modified");
+                });
     }
 
     /**

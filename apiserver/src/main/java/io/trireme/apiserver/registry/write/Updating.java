@@ -282,12 +282,11 @@ public final class Updating {
         var resource = context.resource();
         var key = resource.key(context.namespace(), context.name());
         var attached = resource.effects().of(Optional.of(before), Optional.empty(), false);
-        return new Step.Write<>(
-                () ->
-                        storage.delete(key, live.revision(), attached, context.fence())
-                                        instanceof ObjectStorage.Outcome.Committed
-                                ? Optional.of(shown)
-                                : Optional.empty());
+        return new Step.Write<>(() ->
+                storage.delete(key, live.revision(), attached, context.fence())
+                                instanceof ObjectStorage.Outcome.Committed
+                        ? Optional.of(shown)
+                        : Optional.empty());
     }
 
     /** What a client left out and may not change. */

@@ -19,12 +19,11 @@ final class EncodingsTest {
         var at = new Revision(revision);
         return encodings
                 .find(form, path, at)
-                .orElseGet(
-                        () -> {
-                            byte[] encoded = new byte[2_000];
-                            encodings.put(form, path, at, encoded);
-                            return encoded;
-                        });
+                .orElseGet(() -> {
+                    byte[] encoded = new byte[2_000];
+                    encodings.put(form, path, at, encoded);
+                    return encoded;
+                });
     }
 
     @Test

@@ -73,11 +73,10 @@ final class ObjectTreeTest {
     void growsInOrderWithoutGettingDeep() {
         var steps = new int[1];
         var tree =
-                ObjectTree.by(
-                        _ -> {
-                            steps[0]++;
-                            return "";
-                        });
+                ObjectTree.by(_ -> {
+                    steps[0]++;
+                    return "";
+                });
         for (int i = 0; i < 100_000; i++) {
             tree = tree.with(object(1_000_000 + i, i));
         }

@@ -18,7 +18,8 @@ final class KubeletsTest {
                 """
                 {"metadata": {"name": "n", "annotations": {"alpha.kubernetes.io/provided-node-ip": "%s"}},
                  "status": {"addresses": [{"type": "ExternalIP", "address": "192.0.2.1"},
-                                          {"type": "InternalIP", "address": "10.0.0.1"}]}}"""
+                                          {"type": "InternalIP", "address": "10.0.0.1"}]}}\
+                """
                         .formatted(provided);
         var config = KubeletConfig.defaults().withAddressTypes(List.of("InternalIP"));
 

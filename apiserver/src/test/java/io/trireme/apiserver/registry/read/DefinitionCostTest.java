@@ -55,7 +55,8 @@ final class DefinitionCostTest {
                 {"metadata":{"name":"things.a.test"},"spec":{"group":"a.test","scope":"Cluster",
                 "versions":[{"name":"v1","served":true,"storage":true,"schema":{"openAPIV3Schema":
                 {"type":"object","properties":{"spec":{%s}}}}}]},
-                "status":{"acceptedNames":{"kind":"Thing","plural":"things"}}}"""
+                "status":{"acceptedNames":{"kind":"Thing","plural":"things"}}}\
+                """
                         .formatted(spec)
                         .getBytes(UTF_8);
         var _ = used(json);
@@ -78,7 +79,8 @@ final class DefinitionCostTest {
                         JsonMapper.shared()
                                 .readTree(
                                         """
-                {"apiVersion":"a.test/v1","kind":"Thing","metadata":{"name":"a"}}""");
+                                        {"apiVersion":"a.test/v1","kind":"Thing","metadata":{"name":"a"}}\
+                                        """);
         assertEquals(List.of(), definition.versions().getFirst().rules().validateCreate(object));
         return definition;
     }

@@ -23,7 +23,8 @@ final class FieldIndexTest {
     private static KeyValue pod(String name, String app) {
         String json =
                 """
-            {"metadata":{"name":"%s","namespace":"n","labels":{"app":"%s"}},"spec":{"nodeName":"x"}}"""
+                {"metadata":{"name":"%s","namespace":"n","labels":{"app":"%s"}},"spec":{"nodeName":"x"}}\
+                """
                         .formatted(name, app);
         return new KeyValue(Bytes.EMPTY, Bytes.utf8(json), Revision.INITIAL, Revision.INITIAL, 1);
     }

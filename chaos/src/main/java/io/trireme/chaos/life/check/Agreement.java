@@ -34,17 +34,13 @@ final class Agreement {
         }
         var first = servers.pollFirstEntry();
         return servers.entrySet().stream()
-                .flatMap(
-                        other ->
-                                Difference.find(first.getValue(), other.getValue())
-                                        .map(
-                                                difference ->
-                                                        "compared with %s, %s %s"
-                                                                .formatted(
-                                                                        first.getKey(),
-                                                                        other.getKey(),
-                                                                        difference))
-                                        .stream());
+                .flatMap(other ->
+                        Difference.find(first.getValue(), other.getValue())
+                                .map(difference ->
+                                        "compared with %s, %s %s"
+                                                .formatted(
+                                                        first.getKey(), other.getKey(), difference))
+                                .stream());
     }
 
     private static Stream<String> doubleLeaders(Observations seen) {
@@ -66,21 +62,19 @@ final class Agreement {
     /** A new history counts its terms again. */
     private static boolean abandonedBetween(Observations seen, Leader earlier, Leader later) {
         return seen.all(PossibleLoss.class)
-                .anyMatch(
-                        loss ->
-                                earlier.at().compareTo(loss.until()) <= 0
-                                        && later.at().compareTo(loss.from()) >= 0);
+                .anyMatch(loss ->
+                        earlier.at().compareTo(loss.until()) <= 0
+                                && later.at().compareTo(loss.from()) >= 0);
     }
 
     /** A reverted Raft leader has forgotten its own vote, and may give it to another server. */
     private static boolean revertedBetween(Observations seen, Leader earlier, Leader later) {
         return earlier.role().equals("store")
                 && seen.all(Reverted.class)
-                        .anyMatch(
-                                revert ->
-                                        revert.server().equals(earlier.server())
-                                                && earlier.at().compareTo(revert.at()) <= 0
-                                                && later.at().compareTo(revert.at()) >= 0);
+                        .anyMatch(revert ->
+                                revert.server().equals(earlier.server())
+                                        && earlier.at().compareTo(revert.at()) <= 0
+                                        && later.at().compareTo(revert.at()) >= 0);
     }
 
     private static Optional<String> findOverlap(FencedWrites writes) {

@@ -78,13 +78,12 @@ public final class Checker {
     /** Judges the life so far. Call it after each round, since only the latest states count. */
     public synchronized List<Violation> check() {
         return invariants.stream()
-                .flatMap(
-                        invariant ->
-                                invariant
-                                        .violations()
-                                        .apply(observations)
-                                        .distinct()
-                                        .map(message -> new Violation(invariant.name(), message)))
+                .flatMap(invariant ->
+                        invariant
+                                .violations()
+                                .apply(observations)
+                                .distinct()
+                                .map(message -> new Violation(invariant.name(), message)))
                 .toList();
     }
 
@@ -92,45 +91,38 @@ public final class Checker {
         return Stream.concat(
                 seen.all(Unrecovered.class).map(Unrecovered::problem),
                 seen.all(OperationResult.class)
-                        .filter(
-                                result ->
-                                        !result.ended()
-                                                || Set.copyOf(result.byMember().values()).size()
-                                                        > 1)
-                        .map(
-                                result ->
-                                        "%s %s: %s"
-                                                .formatted(
-                                                        result.operation(),
-                                                        result.ended()
-                                                                ? "differs between the members"
-                                                                : "has not ended",
-                                                        new TreeMap<>(result.byMember()))));
+                        .filter(result ->
+                                !result.ended()
+                                        || Set.copyOf(result.byMember().values()).size() > 1)
+                        .map(result ->
+                                "%s %s: %s"
+                                        .formatted(
+                                                result.operation(),
+                                                result.ended()
+                                                        ? "differs between the members"
+                                                        : "has not ended",
+                                                new TreeMap<>(result.byMember()))));
     }
 
     private static Stream<String> wrongCredentials(Observations seen) {
         return seen.all(CredentialUse.class)
                 .filter(use -> use.accepted() == use.revoked())
-                .map(
-                        use ->
-                                use.server()
-                                        + (use.revoked()
-                                                ? " accepts the revoked "
-                                                : " rejects the valid ")
-                                        + use.credential());
+                .map(use ->
+                        use.server()
+                                + (use.revoked() ? " accepts the revoked " : " rejects the valid ")
+                                + use.credential());
     }
 
     private static Stream<String> leaks(Observations seen) {
         return seen.all(Usage.class)
                 .filter(usage -> !usage.isIdle())
-                .map(
-                        usage ->
-                                "%d %s, up from %d; at most %d more were expected"
-                                        .formatted(
-                                                usage.now(),
-                                                usage.resource(),
-                                                usage.idle(),
-                                                usage.allowance()));
+                .map(usage ->
+                        "%d %s, up from %d; at most %d more were expected"
+                                .formatted(
+                                        usage.now(),
+                                        usage.resource(),
+                                        usage.idle(),
+                                        usage.allowance()));
     }
 
     private static Stream<String> silences(Observations seen) {
@@ -140,37 +132,28 @@ public final class Checker {
                         .isPresent();
         return Stream.concat(
                 STANDARD.stream()
-                        .filter(
-                                invariant ->
-                                        silent
-                                                && invariant
-                                                        .violations()
-                                                        .apply(seen)
-                                                        .findAny()
-                                                        .isPresent())
-                        .map(
-                                invariant ->
-                                        "the status had no problem while '"
-                                                + invariant.name()
-                                                + "' did not hold"),
+                        .filter(invariant ->
+                                silent && invariant.violations().apply(seen).findAny().isPresent())
+                        .map(invariant ->
+                                "the status had no problem while '"
+                                        + invariant.name()
+                                        + "' did not hold"),
                 seen.all(Impairment.class)
                         .flatMap(impairment -> findSilence(seen, impairment).stream()));
     }
 
     private static Optional<String> findSilence(Observations seen, Impairment impairment) {
         return seen.all(Status.class)
-                .filter(
-                        status ->
-                                status.at().compareTo(impairment.from()) >= 0
-                                        && status.at().compareTo(impairment.until()) < 0)
+                .filter(status ->
+                        status.at().compareTo(impairment.from()) >= 0
+                                && status.at().compareTo(impairment.until()) < 0)
                 .filter(status -> !status.mentions(impairment.keyword()))
                 .findFirst()
-                .map(
-                        status ->
-                                "the status at %d s did not mention %s: %s"
-                                        .formatted(
-                                                status.at().toSeconds(),
-                                                impairment.keyword(),
-                                                status.problems()));
+                .map(status ->
+                        "the status at %d s did not mention %s: %s"
+                                .formatted(
+                                        status.at().toSeconds(),
+                                        impairment.keyword(),
+                                        status.problems()));
     }
 }

@@ -25,24 +25,20 @@ final class Durability {
                 missingAtTheEnd(seen),
                 seen.all(MissedWrite.class)
                         .filter(read -> possibleLosses(seen, read.write()).isEmpty())
-                        .map(
-                                read ->
-                                        "a read from "
-                                                + read.server()
-                                                + " missed the acknowledged "
-                                                + read.write().key())
+                        .map(read ->
+                                "a read from "
+                                        + read.server()
+                                        + " missed the acknowledged "
+                                        + read.write().key())
                         .limit(1));
     }
 
     private static Stream<String> missingAtTheEnd(Observations seen) {
         return seen.findLast(ServerStates.class).stream()
-                .flatMap(
-                        states ->
-                                new TreeMap<>(states.byServer())
-                                        .keySet().stream()
-                                                .flatMap(
-                                                        server ->
-                                                                lostWrites(seen, states, server)));
+                .flatMap(states ->
+                        new TreeMap<>(states.byServer())
+                                .keySet().stream()
+                                        .flatMap(server -> lostWrites(seen, states, server)));
     }
 
     private static Stream<String> lostWrites(
@@ -52,21 +48,19 @@ final class Durability {
         for (Write write : seen.all(Write.class).toList()) {
             if (write.acknowledged().compareTo(states.at()) <= 0) {
                 findProblem(seen, write, state)
-                        .ifPresent(
-                                problem ->
-                                        keysByProblem
-                                                .computeIfAbsent(problem, _ -> new ArrayList<>())
-                                                .add(write.key()));
+                        .ifPresent(problem ->
+                                keysByProblem
+                                        .computeIfAbsent(problem, _ -> new ArrayList<>())
+                                        .add(write.key()));
             }
         }
         return keysByProblem.entrySet().stream()
-                .map(
-                        entry ->
-                                server
-                                        + " "
-                                        + entry.getKey()
-                                        + ": "
-                                        + Difference.abbreviate(entry.getValue()));
+                .map(entry ->
+                        server
+                                + " "
+                                + entry.getKey()
+                                + ": "
+                                + Difference.abbreviate(entry.getValue()));
     }
 
     private static Optional<String> findProblem(
@@ -93,10 +87,9 @@ final class Durability {
 
     private static List<PossibleLoss> possibleLosses(Observations seen, Write write) {
         return seen.all(PossibleLoss.class)
-                .filter(
-                        loss ->
-                                write.acknowledged().compareTo(loss.from()) >= 0
-                                        && write.sent().compareTo(loss.until()) <= 0)
+                .filter(loss ->
+                        write.acknowledged().compareTo(loss.from()) >= 0
+                                && write.sent().compareTo(loss.until()) <= 0)
                 .toList();
     }
 

@@ -73,10 +73,8 @@ public final class Planner {
         List<StepType> partners = chosen.isEmpty() ? types : chosen;
         candidates.stream()
                 .filter(wanted)
-                .filter(
-                        type ->
-                                chosen.stream()
-                                        .allMatch(other -> type.findConflict(other).isEmpty()))
+                .filter(type ->
+                        chosen.stream().allMatch(other -> type.findConflict(other).isEmpty()))
                 .map(type -> Map.entry(type, novelty(type, partners)))
                 .max(Map.Entry.comparingByValue())
                 .ifPresent(best -> chosen.add(best.getKey()));

@@ -110,10 +110,9 @@ public final class StepTypes {
         return ALL.stream()
                 .filter(type -> type.name().equals(name))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new IllegalArgumentException(
-                                        "there is no step '" + name + "'; the steps are " + ALL));
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "there is no step '" + name + "'; the steps are " + ALL));
     }
 
     private static StepType operation(String name, Reach reach, Claim... claims) {

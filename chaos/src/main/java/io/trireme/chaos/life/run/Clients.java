@@ -34,15 +34,14 @@ final class Clients implements AutoCloseable {
         Set<String> servers = cluster.endpoints().servers().keySet();
         for (String server : servers) {
             var _ =
-                    threads.submit(
-                            () ->
-                                    journal.attempt(
-                                            "the client of " + server,
-                                            () ->
-                                                    repeat(
-                                                            server,
-                                                            interval.multipliedBy(servers.size()),
-                                                            request)));
+                    threads.submit(() ->
+                            journal.attempt(
+                                    "the client of " + server,
+                                    () ->
+                                            repeat(
+                                                    server,
+                                                    interval.multipliedBy(servers.size()),
+                                                    request)));
         }
     }
 

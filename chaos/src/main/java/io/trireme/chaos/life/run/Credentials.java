@@ -46,27 +46,22 @@ final class Credentials {
         boolean isAcceptedBy(URI server, byte[] ca) throws IOException, InterruptedException {
             SSLContext tls =
                     certificate
-                            .map(
-                                    pem ->
-                                            TlsContexts.mutual(
-                                                    ca,
-                                                    pem.getBytes(UTF_8),
-                                                    secret.getBytes(UTF_8)))
+                            .map(pem ->
+                                    TlsContexts.mutual(
+                                            ca, pem.getBytes(UTF_8), secret.getBytes(UTF_8)))
                             .orElseGet(() -> TlsContexts.trusting(ca));
             try (var connection = new Connection(server.getAuthority(), server, tls)) {
-                return Eventually.get(
-                        () -> {
-                            try {
-                                return isAcceptedOn(connection);
-                            } catch (IOException e) {
-                                if (certificate.isEmpty()
-                                        || !(e.getCause() instanceof SSLException)) {
-                                    throw e;
-                                }
-                                requireHandshake(server, ca);
-                                return false;
-                            }
-                        });
+                return Eventually.get(() -> {
+                    try {
+                        return isAcceptedOn(connection);
+                    } catch (IOException e) {
+                        if (certificate.isEmpty() || !(e.getCause() instanceof SSLException)) {
+                            throw e;
+                        }
+                        requireHandshake(server, ca);
+                        return false;
+                    }
+                });
             }
         }
 

@@ -38,10 +38,9 @@ final class Eventually {
 
     static void run(Task task) throws IOException, InterruptedException {
         var _ =
-                get(
-                        () -> {
-                            task.run();
-                            return true;
-                        });
+                get(() -> {
+                    task.run();
+                    return true;
+                });
     }
 }

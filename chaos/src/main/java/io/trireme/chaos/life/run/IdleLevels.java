@@ -87,16 +87,15 @@ final class IdleLevels {
                         BucketFiles.addedSince(before, cluster.bucket()).size()));
         for (String server : cluster.endpoints().servers().keySet()) {
             measure(server)
-                    .forEach(
-                            (resource, value) ->
-                                    usages.add(
-                                            new Usage(
-                                                    resource + " of " + server,
-                                                    idle.getOrDefault(resource, 0L),
-                                                    resource.equals(DISK)
-                                                            ? (rounds + 1) * DISK_BYTES_PER_ROUND
-                                                            : METRICS.get(resource),
-                                                    value)));
+                    .forEach((resource, value) ->
+                            usages.add(
+                                    new Usage(
+                                            resource + " of " + server,
+                                            idle.getOrDefault(resource, 0L),
+                                            resource.equals(DISK)
+                                                    ? (rounds + 1) * DISK_BYTES_PER_ROUND
+                                                    : METRICS.get(resource),
+                                            value)));
         }
         return usages;
     }

@@ -49,7 +49,8 @@ final class Ledger {
         String resource = number % 8 == 1 ? "secrets" : "configmaps";
         String object =
                 """
-    {"metadata": {"name": "%s"}, "data": {"value": "%s"}}"""
+                {"metadata": {"name": "%s"}, "data": {"value": "%s"}}\
+                """
                         .formatted(key, value);
         Duration sent = journal.now();
         Sample.Status status = Sample.Status.UNKNOWN;

@@ -148,18 +148,17 @@ public final class LifeRun {
         }
         LifeSummary summary =
                 life.map(one -> one.summary(options.earlier()))
-                        .orElseGet(
-                                () ->
-                                        new LifeSummary(
-                                                replay.orElse(
-                                                        new Plan(
-                                                                cluster.seed(),
-                                                                cluster.servers(),
-                                                                List.of())),
-                                                List.of(),
-                                                new TreeMap<>(),
-                                                new PairMatrix(),
-                                                options.earlier()));
+                        .orElseGet(() ->
+                                new LifeSummary(
+                                        replay.orElse(
+                                                new Plan(
+                                                        cluster.seed(),
+                                                        cluster.servers(),
+                                                        List.of())),
+                                        List.of(),
+                                        new TreeMap<>(),
+                                        new PairMatrix(),
+                                        options.earlier()));
         return new RunResult(
                 cluster.seed(),
                 target,
@@ -173,16 +172,11 @@ public final class LifeRun {
     private Iterator<Round> rounds(LifeSummary start, Optional<Plan> replay) {
         var byNeed = new TreeMap<String, List<String>>();
         start.leftOut()
-                .forEach(
-                        (step, needs) ->
-                                byNeed.computeIfAbsent(needs, _ -> new ArrayList<>()).add(step));
-        byNeed.forEach(
-                (needs, steps) ->
-                        progress.timed(
-                                "skipping the steps that need "
-                                        + needs
-                                        + ": "
-                                        + String.join(", ", steps)));
+                .forEach((step, needs) ->
+                        byNeed.computeIfAbsent(needs, _ -> new ArrayList<>()).add(step));
+        byNeed.forEach((needs, steps) ->
+                progress.timed(
+                        "skipping the steps that need " + needs + ": " + String.join(", ", steps)));
         if (replay.isPresent()) {
             if (!start.steps().containsAll(replay.get().types())) {
                 throw new NotRunException("the plan has a step that cannot run here");
@@ -200,11 +194,9 @@ public final class LifeRun {
                         options.earlier());
         long startNanos = System.nanoTime();
         return Stream.generate(planner::next)
-                .takeWhile(
-                        round ->
-                                !round.steps().isEmpty()
-                                        && System.nanoTime() - startNanos
-                                                < options.length().toNanos())
+                .takeWhile(round ->
+                        !round.steps().isEmpty()
+                                && System.nanoTime() - startNanos < options.length().toNanos())
                 .takeWhile(_ -> hasHeapLeft())
                 .iterator();
     }

@@ -36,14 +36,12 @@ record Moment(
             Set<Path> before = BucketFiles.list(cluster.bucket());
             awaitClaim(server, time);
             Path upload =
-                    Eventually.get(
-                            () ->
-                                    BucketFiles.addedSince(before, cluster.bucket()).stream()
-                                            .findAny()
-                                            .orElseThrow(
-                                                    () ->
-                                                            new IOException(
-                                                                    "the status claims an upload, but the bucket has no new file")));
+                    Eventually.get(() ->
+                            BucketFiles.addedSince(before, cluster.bucket()).stream()
+                                    .findAny()
+                                    .orElseThrow(() ->
+                                            new IOException(
+                                                    "the status claims an upload, but the bucket has no new file")));
             return new Moment(
                     name,
                     time,
@@ -56,18 +54,17 @@ record Moment(
 
     private static void awaitClaim(Connection server, Instant time)
             throws IOException, InterruptedException {
-        Eventually.run(
-                () -> {
-                    mark(server);
-                    JsonNode report = server.get(ClusterApi.CLUSTER);
-                    JsonNode claim = report.at("/backup/offSite");
-                    if (!claim.hasNonNull("ageSeconds")
-                            || !Instant.parse(claim.required("last").asString()).isAfter(time)) {
-                        throw new IOException(
-                                "the changes until %s are not off site: %s %s"
-                                        .formatted(time, claim, report.path("warnings")));
-                    }
-                });
+        Eventually.run(() -> {
+            mark(server);
+            JsonNode report = server.get(ClusterApi.CLUSTER);
+            JsonNode claim = report.at("/backup/offSite");
+            if (!claim.hasNonNull("ageSeconds")
+                    || !Instant.parse(claim.required("last").asString()).isAfter(time)) {
+                throw new IOException(
+                        "the changes until %s are not off site: %s %s"
+                                .formatted(time, claim, report.path("warnings")));
+            }
+        });
     }
 
     /**

@@ -49,12 +49,11 @@ final class RestoredCopy implements AutoCloseable {
         Map<String, String> entries;
         try (var server = Connection.toFirst(endpoints)) {
             entries =
-                    Eventually.get(
-                            () -> {
-                                requireRunning();
-                                server.text(ApiCall.get("/readyz"));
-                                return Ledger.read(server);
-                            });
+                    Eventually.get(() -> {
+                        requireRunning();
+                        server.text(ApiCall.get("/readyz"));
+                        return Ledger.read(server);
+                    });
         }
         byte[] ca = Files.readAllBytes(scratch.directory().resolve("pki/ca.crt"));
         var rejected = new ArrayList<String>();

@@ -61,12 +61,11 @@ final class StatusObserver {
         report.path("warnings").forEach(warning -> problems.add(warning.asString()));
         StatusReport.parse(report)
                 .problems()
-                .forEach(
-                        (server, problem) -> {
-                            if (!problem.isEmpty()) {
-                                problems.add(server + ": " + problem);
-                            }
-                        });
+                .forEach((server, problem) -> {
+                    if (!problem.isEmpty()) {
+                        problems.add(server + ": " + problem);
+                    }
+                });
         if (!report.at("/quorum/available").asBoolean(false)) {
             problems.add(NO_QUORUM);
         }
@@ -103,13 +102,12 @@ final class StatusObserver {
     /** Waits until all members are ready and agree, and none reports an error or an operation. */
     void awaitWhole(Endpoints endpoints) throws IOException, InterruptedException {
         try (var api = new ClusterApi(endpoints)) {
-            Eventually.run(
-                    () -> {
-                        Optional<String> problem = api.findProblem();
-                        if (problem.isPresent()) {
-                            throw new IOException(problem.get());
-                        }
-                    });
+            Eventually.run(() -> {
+                Optional<String> problem = api.findProblem();
+                if (problem.isPresent()) {
+                    throw new IOException(problem.get());
+                }
+            });
         }
         for (String name : endpoints.servers().keySet()) {
             try (var server = Connection.to(endpoints, name)) {

@@ -38,10 +38,9 @@ final class AddOn implements Step {
         Files.writeString(
                 file(),
                 objects.stream()
-                        .map(
-                                object ->
-                                        "{apiVersion: v1, kind: Secret, metadata: {name: %s}, stringData: {version: %s}}\n"
-                                                .formatted(object, name))
+                        .map(object ->
+                                "{apiVersion: v1, kind: Secret, metadata: {name: %s}, stringData: {version: %s}}\n"
+                                        .formatted(object, name))
                         .collect(Collectors.joining("---\n")));
     }
 
@@ -55,17 +54,16 @@ final class AddOn implements Step {
         if (!acknowledged || Site.mayLoseWrites(context)) {
             apply(site.terminal(context));
         }
-        Retries.require(
-                () -> {
-                    List<String> found =
-                            site.api()
-                                    .names(
-                                            "/api/v1/namespaces/default/secrets?labelSelector=trireme.io/addon%3D"
-                                                    + NAME);
-                    Retries.expect(
-                            found.equals(objects),
-                            "the add-on has the objects " + found + " instead of " + objects);
-                });
+        Retries.require(() -> {
+            List<String> found =
+                    site.api()
+                            .names(
+                                    "/api/v1/namespaces/default/secrets?labelSelector=trireme.io/addon%3D"
+                                            + NAME);
+            Retries.expect(
+                    found.equals(objects),
+                    "the add-on has the objects " + found + " instead of " + objects);
+        });
     }
 
     private boolean apply(Terminal terminal) throws IOException, InterruptedException {

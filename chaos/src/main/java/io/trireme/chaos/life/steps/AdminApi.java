@@ -116,13 +116,8 @@ final class AdminApi implements AutoCloseable {
     }
 
     void createNamespace(String name) throws IOException, InterruptedException {
-        Retries.require(
-                () ->
-                        send(
-                                "POST",
-                                "/api/v1/namespaces",
-                                Map.of("metadata", Map.of("name", name)),
-                                409));
+        Retries.require(() ->
+                send("POST", "/api/v1/namespaces", Map.of("metadata", Map.of("name", name)), 409));
     }
 
     /** The names of the objects in a list. */
@@ -185,10 +180,9 @@ final class AdminApi implements AutoCloseable {
     /** The operation that is being done or undone. */
     Optional<JsonNode> findActiveOperation() throws IOException, InterruptedException {
         return Optional.of(lastOperation())
-                .filter(
-                        operation ->
-                                Set.of("RUNNING", "UNDOING")
-                                        .contains(operation.at("/progress/phase").asString("")));
+                .filter(operation ->
+                        Set.of("RUNNING", "UNDOING")
+                                .contains(operation.at("/progress/phase").asString("")));
     }
 
     JsonNode lastOperation() throws IOException, InterruptedException {

@@ -64,14 +64,12 @@ final class AgentLoss implements Step {
 
     @Override
     public void prepare(StepContext context) throws IOException, InterruptedException {
-        Retries.require(
-                () -> {
-                    pod =
-                            writer().findPod()
-                                    .filter(PodStates::ready)
-                                    .orElseThrow(
-                                            () -> new IOException("the fenced pod is not ready"));
-                });
+        Retries.require(() -> {
+            pod =
+                    writer().findPod()
+                            .filter(PodStates::ready)
+                            .orElseThrow(() -> new IOException("the fenced pod is not ready"));
+        });
     }
 
     @Override
@@ -105,13 +103,12 @@ final class AgentLoss implements Step {
     /** Waits until the pod writes again, and returns all writes so far. */
     FencedWrites awaitWrites() throws IOException, InterruptedException {
         var readings = new ArrayList<List<String>>();
-        Retries.require(
-                () -> {
-                    readings.add(writer().readHistory().writes());
-                    Retries.expect(
-                            readings.getLast().size() > readings.getFirst().size(),
-                            "the fenced pod does not write");
-                });
+        Retries.require(() -> {
+            readings.add(writer().readHistory().writes());
+            Retries.expect(
+                    readings.getLast().size() > readings.getFirst().size(),
+                    "the fenced pod does not write");
+        });
         return new FencedWrites("writer-0", readings.getLast());
     }
 

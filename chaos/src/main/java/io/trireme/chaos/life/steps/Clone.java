@@ -48,11 +48,10 @@ record Clone(Site site) implements Step {
     @Override
     public void prepare(StepContext context) throws IOException, InterruptedException {
         site.target(context).snapshot(directory());
-        Retries.require(
-                () -> {
-                    Directories.delete(directory().resolve("pki"));
-                    Directories.copy(site.cluster().pki(), directory().resolve("pki"));
-                });
+        Retries.require(() -> {
+            Directories.delete(directory().resolve("pki"));
+            Directories.copy(site.cluster().pki(), directory().resolve("pki"));
+        });
         LocalMachine original = site.target(context);
         ObjectNode configuration =
                 original.configuration()
@@ -70,11 +69,9 @@ record Clone(Site site) implements Step {
     public void run(StepContext context) throws IOException, InterruptedException {
         LocalService clone = site.cluster().startServer(directory().resolve("server.yaml"));
         try {
-            Retries.require(
-                    () ->
-                            Retries.expect(
-                                    clone.isRunning() || clone.hasGivenUp(),
-                                    "the clone does not start"));
+            Retries.require(() ->
+                    Retries.expect(
+                            clone.isRunning() || clone.hasGivenUp(), "the clone does not start"));
             context.begin();
             Retries.Check stopped =
                     () -> Retries.expect(clone.hasGivenUp(), "the clone keeps running");

@@ -43,20 +43,16 @@ record DamagedDisk(Site site) implements Step {
                     context,
                     Duration.ZERO,
                     () ->
-                            machine.withFiles(
-                                    () -> {
-                                        Path file =
-                                                FileDamage.youngest(
-                                                        machine.data(),
-                                                        name -> name.matches(pattern));
-                                        FileDamage.flipBit(file);
-                                        Directories.sync(file);
-                                        context.log(
-                                                "changed a bit of "
-                                                        + site.cluster()
-                                                                .directory()
-                                                                .relativize(file));
-                                    }))) {
+                            machine.withFiles(() -> {
+                                Path file =
+                                        FileDamage.youngest(
+                                                machine.data(), name -> name.matches(pattern));
+                                FileDamage.flipBit(file);
+                                Directories.sync(file);
+                                context.log(
+                                        "changed a bit of "
+                                                + site.cluster().directory().relativize(file));
+                            }))) {
                 return;
             }
         }

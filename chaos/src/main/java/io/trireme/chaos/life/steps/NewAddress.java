@@ -59,15 +59,12 @@ record NewAddress(Site site) implements Step {
                 () -> Terminal.requireSuccess(terminal.typeOn(machine, words)))) {
             Terminal later = site.terminal(terminal.context());
             site.repeats()
-                    .add(
-                            () -> {
-                                Retries.require(
-                                        () ->
-                                                Terminal.requireSuccess(
-                                                        later.typeOn(machine, words)));
-                                site.cluster().follow(machine);
-                                machine.stopServer().close();
-                            });
+                    .add(() -> {
+                        Retries.require(
+                                () -> Terminal.requireSuccess(later.typeOn(machine, words)));
+                        site.cluster().follow(machine);
+                        machine.stopServer().close();
+                    });
         }
         site.cluster().follow(machine);
     }

@@ -57,17 +57,16 @@ record Operations(Site site, Terminal terminal) {
     void repeatIfDefeated(String words) throws IOException, InterruptedException {
         JsonNode before = last().path("id");
         site.repeats()
-                .add(
-                        () -> {
-                            JsonNode after = last();
-                            if (after.path("id").equals(before) || !isFinished(after)) {
-                                Retries.require(() -> Terminal.requireSuccess(start(words)));
-                                // A setting that already has the value starts no operation.
-                                if (!last().path("id").equals(after.path("id"))) {
-                                    requireFinish();
-                                }
-                            }
-                        });
+                .add(() -> {
+                    JsonNode after = last();
+                    if (after.path("id").equals(before) || !isFinished(after)) {
+                        Retries.require(() -> Terminal.requireSuccess(start(words)));
+                        // A setting that already has the value starts no operation.
+                        if (!last().path("id").equals(after.path("id"))) {
+                            requireFinish();
+                        }
+                    }
+                });
     }
 
     private void requireFinish() throws IOException, InterruptedException {

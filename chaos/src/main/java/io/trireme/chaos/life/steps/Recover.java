@@ -76,10 +76,9 @@ record Recover(Site site) implements Step {
         }
         // Without its peers' addresses, the survivor could not repair the loss of its disk.
         site.deferred()
-                .add(
-                        () ->
-                                survivor.configure(
-                                        site.cluster().withAllMembers(survivor.configuration())));
+                .add(() ->
+                        survivor.configure(
+                                site.cluster().withAllMembers(survivor.configuration())));
         Retries.attempt(
                 terminal.context(),
                 Duration.ofSeconds(30),

@@ -55,32 +55,26 @@ record Restore(Site site) implements Step {
                 Directories.delete(file);
             }
             for (LocalMachine machine : servers) {
-                Retries.require(
-                        () -> {
-                            machine.erase();
-                            machine.configure(
-                                    site.cluster()
-                                            .withAllMembers(machine.configuration())
-                                            .put("cluster-id", clusterId)
-                                            .without("join"));
-                            Command.Exit exit =
-                                    terminal.typeOn(
-                                            machine,
-                                            "store restore",
-                                            arguments.toArray(String[]::new));
-                            Terminal.requireSuccess(exit);
-                            // A clone may still be uploading, so the other servers get this one's
-                            // revision.
-                            REVISION.matcher(exit.output())
-                                    .results()
-                                    .filter(_ -> machine.equals(servers.getFirst()))
-                                    .forEach(
-                                            found ->
-                                                    arguments.add(
-                                                            "--to-revision=" + found.group(1)));
-                            site.safePoint().abandonLaterWrites(terminal.context(), exit);
-                            site.cluster().follow(machine);
-                        });
+                Retries.require(() -> {
+                    machine.erase();
+                    machine.configure(
+                            site.cluster()
+                                    .withAllMembers(machine.configuration())
+                                    .put("cluster-id", clusterId)
+                                    .without("join"));
+                    Command.Exit exit =
+                            terminal.typeOn(
+                                    machine, "store restore", arguments.toArray(String[]::new));
+                    Terminal.requireSuccess(exit);
+                    // A clone may still be uploading, so the other servers get this one's
+                    // revision.
+                    REVISION.matcher(exit.output())
+                            .results()
+                            .filter(_ -> machine.equals(servers.getFirst()))
+                            .forEach(found -> arguments.add("--to-revision=" + found.group(1)));
+                    site.safePoint().abandonLaterWrites(terminal.context(), exit);
+                    site.cluster().follow(machine);
+                });
             }
         }
         Retries.attempt(

@@ -56,11 +56,10 @@ final class Revert implements Step {
                     context.observe(new PossibleLoss(type().name(), taken, context.now()));
                 }
                 for (LocalMachine machine : reverted) {
-                    machine.withFiles(
-                            () -> {
-                                machine.erase();
-                                Directories.copy(snapshot(machine), machine.directory());
-                            });
+                    machine.withFiles(() -> {
+                        machine.erase();
+                        Directories.copy(snapshot(machine), machine.directory());
+                    });
                     Directories.delete(snapshot(machine));
                     context.observe(new Reverted(machine.name(), context.now()));
                 }

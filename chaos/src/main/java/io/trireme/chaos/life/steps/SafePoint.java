@@ -36,13 +36,10 @@ final class SafePoint {
                 Retries.require(() -> site.api().get(machine, "/api/v1/namespaces/default"));
             }
         }
-        Retries.require(
-                () ->
-                        Retries.expect(
-                                isOffSite(site, wallClock),
-                                "the changes until "
-                                        + wallClock
-                                        + " do not reach the off-site archive"));
+        Retries.require(() ->
+                Retries.expect(
+                        isOffSite(site, wallClock),
+                        "the changes until " + wallClock + " do not reach the off-site archive"));
         site.keys().collect();
         Retries.require(() -> archive = Optional.of(lastWritten(site.cluster().bucket())));
         time = now;

@@ -132,12 +132,10 @@ record Terminal(
     }
 
     private Command.Exit typeHere(Command command) throws IOException, InterruptedException {
-        return type(
-                () -> {
-                    Path output = newOutput();
-                    return new Running(
-                            this, command, command.start(output), output, System.nanoTime());
-                });
+        return type(() -> {
+            Path output = newOutput();
+            return new Running(this, command, command.start(output), output, System.nanoTime());
+        });
     }
 
     /** Types a command on one machine, with its configuration. */
@@ -145,14 +143,13 @@ record Terminal(
             throws IOException, InterruptedException {
         Command command =
                 cluster.inNetwork(command(words, paths, "--config=" + machine.configurationFile()));
-        return type(
-                () -> {
-                    Path output = newOutput();
-                    Process process =
-                            machine.start(command, output)
-                                    .orElseThrow(() -> new IOException(machine + " is off"));
-                    return new Running(this, command, process, output, System.nanoTime());
-                });
+        return type(() -> {
+            Path output = newOutput();
+            Process process =
+                    machine.start(command, output)
+                            .orElseThrow(() -> new IOException(machine + " is off"));
+            return new Running(this, command, process, output, System.nanoTime());
+        });
     }
 
     /** Types a command that must succeed. */

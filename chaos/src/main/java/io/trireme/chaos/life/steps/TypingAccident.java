@@ -60,17 +60,16 @@ record TypingAccident(Site site, StepType type, Kind kind) implements Step {
         var commands = new AtomicInteger();
         site.slip()
                 .set(
-                        Optional.of(
-                                line -> {
-                                    commands.incrementAndGet();
-                                    try {
-                                        return kind.type(line, context);
-                                    } finally {
-                                        if (commands.decrementAndGet() == 0) {
-                                            context.end();
-                                        }
-                                    }
-                                }));
+                        Optional.of(line -> {
+                            commands.incrementAndGet();
+                            try {
+                                return kind.type(line, context);
+                            } finally {
+                                if (commands.decrementAndGet() == 0) {
+                                    context.end();
+                                }
+                            }
+                        }));
     }
 
     @Override

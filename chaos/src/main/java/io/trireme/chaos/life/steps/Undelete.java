@@ -32,24 +32,22 @@ final class Undelete implements Step {
     public void prepare(StepContext context) throws IOException, InterruptedException {
         namespace = "deleted-" + context.now().toMillis();
         site.api().createNamespace(namespace);
-        Retries.require(
-                () ->
-                        site.api()
-                                .send(
-                                        "POST",
-                                        path() + "/secrets",
-                                        Map.of(
-                                                "metadata",
-                                                Map.of("name", "precious"),
-                                                "stringData",
-                                                Map.of("value", namespace)),
-                                        409));
+        Retries.require(() ->
+                site.api()
+                        .send(
+                                "POST",
+                                path() + "/secrets",
+                                Map.of(
+                                        "metadata",
+                                        Map.of("name", "precious"),
+                                        "stringData",
+                                        Map.of("value", namespace)),
+                                409));
         Retries.require(() -> site.api().send("DELETE", path(), Map.of(), 404, 409));
-        Retries.require(
-                () ->
-                        Retries.expect(
-                                !site.api().names("/api/v1/namespaces").contains(namespace),
-                                namespace + " is not deleted"));
+        Retries.require(() ->
+                Retries.expect(
+                        !site.api().names("/api/v1/namespaces").contains(namespace),
+                        namespace + " is not deleted"));
     }
 
     @Override

@@ -93,11 +93,10 @@ record Upgrade(Site site, StepType type, LifeCluster.Options options) implements
                 });
         if (aborted.get()) {
             site.deferred()
-                    .add(
-                            () ->
-                                    Retries.expect(
-                                            Site.mayLoseWrites(context) || !runsNewBuild(),
-                                            "the abort has left the builds " + builds()));
+                    .add(() ->
+                            Retries.expect(
+                                    Site.mayLoseWrites(context) || !runsNewBuild(),
+                                    "the abort has left the builds " + builds()));
         }
         return aborted.get();
     }

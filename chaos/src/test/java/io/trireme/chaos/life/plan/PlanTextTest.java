@@ -31,18 +31,18 @@ final class PlanTextTest {
             quoteCharacter = '"',
             textBlock =
                     """
-    seed 1 | the plan has no round
-                    round;restart;round | round 2 has no step
-    seed x | line 1: seed needs one whole number
-    servers 2 | line 1: a life has 1, 3 or 5 servers
-    restart | line 1: a line with 'round' must come before restart
-    round;reboot | line 2: there is no step 'reboot'
-    round;kill | line 2: kill needs servers
-    round;kill on=4 | line 2: the last server is number 3
-    round;restart at=-1s | line 2: 'at=-1s' is not like
-    round;restart;rotate-ca | line 3: rotate-ca cannot overlap restart
-    servers 1;round;leave on=1 | line 3: leave needs 3 servers
-    """)
+                    seed 1 | the plan has no round
+                                    round;restart;round | round 2 has no step
+                    seed x | line 1: seed needs one whole number
+                    servers 2 | line 1: a life has 1, 3 or 5 servers
+                    restart | line 1: a line with 'round' must come before restart
+                    round;reboot | line 2: there is no step 'reboot'
+                    round;kill | line 2: kill needs servers
+                    round;kill on=4 | line 2: the last server is number 3
+                    round;restart at=-1s | line 2: 'at=-1s' is not like
+                    round;restart;rotate-ca | line 3: rotate-ca cannot overlap restart
+                    servers 1;round;leave on=1 | line 3: leave needs 3 servers
+                    """)
     void mistakeIsNamedWithItsLine(String lines, String expected) {
         String message =
                 assertThrows(

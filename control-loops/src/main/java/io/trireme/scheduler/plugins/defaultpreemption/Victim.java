@@ -31,13 +31,12 @@ record Victim(PodInfo info, Instant started, boolean marked, boolean terminating
      */
     static Victim of(PodInfo info, Optional<Pod> latest) {
         return latest.filter(pod -> info.uid().equals(pod.getMetadata().getUid()))
-                .map(
-                        pod ->
-                                new Victim(
-                                        info,
-                                        startTime(pod),
-                                        isMarked(pod),
-                                        PodStates.terminating(pod) || PodStates.finished(pod)))
+                .map(pod ->
+                        new Victim(
+                                info,
+                                startTime(pod),
+                                isMarked(pod),
+                                PodStates.terminating(pod) || PodStates.finished(pod)))
                 .orElseGet(() -> new Victim(info, startTime(info.pod()), true, true));
     }
 

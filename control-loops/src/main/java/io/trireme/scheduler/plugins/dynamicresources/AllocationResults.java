@@ -57,10 +57,9 @@ final class AllocationResults {
         if (device.shareable) {
             result.put("shareID", new UUID(random.nextLong(), random.nextLong()).toString());
             pick.consumed()
-                    .forEach(
-                            (name, amount) ->
-                                    result.withObjectProperty("consumedCapacity")
-                                            .put(name, amount.toString()));
+                    .forEach((name, amount) ->
+                            result.withObjectProperty("consumedCapacity")
+                                    .put(name, amount.toString()));
         }
     }
 

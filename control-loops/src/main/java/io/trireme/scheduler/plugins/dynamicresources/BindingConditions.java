@@ -51,10 +51,9 @@ enum BindingConditions {
         return claim.status()
                 .path("devices")
                 .valueStream()
-                .filter(
-                        device ->
-                                Device.idOf(device).equals(Device.idOf(result))
-                                        && text(device, "shareID").equals(text(result, "shareID")))
+                .filter(device ->
+                        Device.idOf(device).equals(Device.idOf(result))
+                                && text(device, "shareID").equals(text(result, "shareID")))
                 .flatMap(device -> device.path("conditions").valueStream())
                 .filter(condition -> text(condition, "status").equals("True"))
                 .map(condition -> condition.path("type"))

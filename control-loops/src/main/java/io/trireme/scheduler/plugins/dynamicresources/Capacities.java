@@ -78,9 +78,8 @@ final class Capacities {
             above = above.divide(step, 0, RoundingMode.CEILING).multiply(step);
         }
         return Optional.of(new Quantity(min.add(above), wanted.format()))
-                .filter(
-                        amount ->
-                                !range.hasNonNull("max")
-                                        || amount.compareTo(quantity(range.get("max"))) <= 0);
+                .filter(amount ->
+                        !range.hasNonNull("max")
+                                || amount.compareTo(quantity(range.get("max"))) <= 0);
     }
 }

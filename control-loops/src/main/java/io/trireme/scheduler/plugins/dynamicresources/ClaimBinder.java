@@ -199,10 +199,9 @@ final class ClaimBinder {
 
     private static ResourceClaim requireUnchanged(
             ResourceClaim known, Optional<ResourceClaim> current) {
-        return current.filter(
-                        one ->
-                                one.uid().equals(known.uid())
-                                        && one.allocation().equals(known.allocation()))
+        return current.filter(one ->
+                        one.uid().equals(known.uid())
+                                && one.allocation().equals(known.allocation()))
                 .orElseThrow(() -> changed(known));
     }
 
@@ -233,11 +232,10 @@ final class ClaimBinder {
                     requireUnchanged(
                             written,
                             cache.find(ObjectKey.of(written))
-                                    .map(
-                                            cached ->
-                                                    cached.revision() > written.revision()
-                                                            ? cached
-                                                            : written));
+                                    .map(cached ->
+                                            cached.revision() > written.revision()
+                                                    ? cached
+                                                    : written));
             BindingConditions state = conditions(claim);
             Optional<String> failure = state.findFailure(claim);
             if (failure.isPresent()) {

@@ -103,10 +103,9 @@ public final class DynamicResources
                 QueueingHint.on(ResourceSlice.class, Action.values()),
                 QueueingHint.on(DeviceClass.class, Action.values()),
                 QueueingHint.on(Node.class, Action.UPDATE)
-                        .when(
-                                (_, event) ->
-                                        event.changes(Fields::labels)
-                                                || event.changes(DynamicResources::allocatable)));
+                        .when((_, event) ->
+                                event.changes(Fields::labels)
+                                        || event.changes(DynamicResources::allocatable)));
     }
 
     private static Object allocatable(Node node) {

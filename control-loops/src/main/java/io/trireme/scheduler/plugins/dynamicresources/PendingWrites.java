@@ -80,12 +80,11 @@ final class PendingWrites {
     /** The write that this version of a claim does not reflect. */
     Optional<Write> find(ResourceClaim cached) {
         return Optional.ofNullable(byClaim.get(ObjectKey.of(cached)))
-                .filter(
-                        write ->
-                                !write.cleared.isDone()
-                                        && !(cached.stored()
-                                                ? write.isSettledIn(cached)
-                                                : isSettled(write)));
+                .filter(write ->
+                        !write.cleared.isDone()
+                                && !(cached.stored()
+                                        ? write.isSettledIn(cached)
+                                        : isSettled(write)));
     }
 
     /** Any thread may call it. */

@@ -56,12 +56,10 @@ final class PodDemand {
                 extendedClasses.isEmpty()
                         ? Optional.empty()
                         : Optional.of(new ExtendedClaim(pod, extendedClasses));
-        extended.ifPresent(
-                one ->
-                        claims.add(
-                                requireUsable(
-                                        pod,
-                                        stored.find(ObjectKey.of(one.claim)).orElse(one.claim))));
+        extended.ifPresent(one ->
+                claims.add(
+                        requireUsable(
+                                pod, stored.find(ObjectKey.of(one.claim)).orElse(one.claim))));
         this.classes = classes;
         claims.stream().filter(claim -> !claim.allocated()).forEach(this::read);
         List<String> expressions =

@@ -90,11 +90,9 @@ final class Request {
     boolean tolerates(Device device) {
         return device.taints.isEmpty()
                 || device.taints.stream()
-                        .allMatch(
-                                taint ->
-                                        tolerations.stream()
-                                                .anyMatch(
-                                                        one -> Tolerations.tolerates(one, taint)));
+                        .allMatch(taint ->
+                                tolerations.stream()
+                                        .anyMatch(one -> Tolerations.tolerates(one, taint)));
     }
 
     /** Whether the device is of the wanted kind and size, free or not. */

@@ -64,10 +64,8 @@ public final class ImageLocality implements Plugin.Score, Plugin.NodeLocal, Plug
         for (ContainerImage image : event.after().map(ImageLocality::images).orElse(List.of())) {
             Long size = requireNonNullElse(image.getSizeBytes(), 0L);
             orEmpty(image.getNames())
-                    .forEach(
-                            name ->
-                                    sizes.computeIfAbsent(name, _ -> new HashMap<>())
-                                            .put(node, size));
+                    .forEach(name ->
+                            sizes.computeIfAbsent(name, _ -> new HashMap<>()).put(node, size));
         }
     }
 

@@ -85,12 +85,11 @@ final class AffinityIndex {
             return new Selection(selector.matchesEverything(), term.namespaces(), term.selector());
         }
         var names = new HashSet<>(term.namespaces());
-        namespaceLabels.forEach(
-                (name, labels) -> {
-                    if (selector.matches(labels)) {
-                        names.add(name);
-                    }
-                });
+        namespaceLabels.forEach((name, labels) -> {
+            if (selector.matches(labels)) {
+                names.add(name);
+            }
+        });
         return new Selection(false, names, term.selector());
     }
 

@@ -153,12 +153,8 @@ public final class InterPodAffinity
     private boolean mayHelp(PodInfo pod, ClusterEvent<Pod> event) {
         return event.changes(Fields::labels)
                 && (event.after()
-                                .filter(
-                                        other ->
-                                                selects(
-                                                        pod,
-                                                        AffinityTerm.Kind.REQUIRED_AFFINITY,
-                                                        other))
+                                .filter(other ->
+                                        selects(pod, AffinityTerm.Kind.REQUIRED_AFFINITY, other))
                                 .isPresent()
                         || event.before().filter(other -> constrained(pod, other)).isPresent());
     }
@@ -175,12 +171,11 @@ public final class InterPodAffinity
 
     private boolean selects(PodInfo pod, AffinityTerm.Kind kind, Pod other) {
         return pod.affinityTerms().stream()
-                .anyMatch(
-                        term ->
-                                term.kind() == kind
-                                        && index.selects(
-                                                term,
-                                                ObjectKey.of(other).namespace(),
-                                                Fields.labels(other)));
+                .anyMatch(term ->
+                        term.kind() == kind
+                                && index.selects(
+                                        term,
+                                        ObjectKey.of(other).namespace(),
+                                        Fields.labels(other)));
     }
 }

@@ -98,10 +98,9 @@ final class RequiredTerms {
     private int applying(List<AffinityTerm> terms, PodInfo target, NodeInfo node) {
         return (int)
                 terms.stream()
-                        .filter(
-                                term ->
-                                        node.labels().containsKey(term.topologyKey())
-                                                && index.selects(term, target))
+                        .filter(term ->
+                                node.labels().containsKey(term.topologyKey())
+                                        && index.selects(term, target))
                         .count();
     }
 

@@ -50,10 +50,8 @@ public final class NodeAffinity
         addedPreferred =
                 added.map(one -> one.getPreferredDuringSchedulingIgnoredDuringExecution())
                         .orElse(List.of());
-        addedRequired.ifPresent(
-                required ->
-                        orEmpty(required.getNodeSelectorTerms())
-                                .forEach(term -> check(term, arguments)));
+        addedRequired.ifPresent(required ->
+                orEmpty(required.getNodeSelectorTerms()).forEach(term -> check(term, arguments)));
         for (PreferredSchedulingTerm term : addedPreferred) {
             if (term.getWeight() == null
                     || term.getWeight() < 1
@@ -178,10 +176,8 @@ public final class NodeAffinity
     public List<QueueingHint<?>> queueingHints() {
         return List.of(
                 QueueingHint.on(Node.class, UPDATE)
-                        .when(
-                                (pod, event) ->
-                                        event.changes(Fields::labels)
-                                                && NodeSelectors.matches(
-                                                        pod.spec(), event.object())));
+                        .when((pod, event) ->
+                                event.changes(Fields::labels)
+                                        && NodeSelectors.matches(pod.spec(), event.object())));
     }
 }

@@ -43,8 +43,7 @@ public final class NodePorts implements Plugin.PreFilter, Plugin.Filter, Plugin.
     public List<QueueingHint<?>> queueingHints() {
         return List.of(
                 QueueingHint.on(Pod.class, DELETE)
-                        .when(
-                                (pod, event) ->
-                                        conflicts(pod, HostPort.of(event.object().getSpec()))));
+                        .when((pod, event) ->
+                                conflicts(pod, HostPort.of(event.object().getSpec()))));
     }
 }

@@ -145,13 +145,10 @@ public final class NodeResourcesFit
                 QueueingHint.on(Pod.class, UPDATE)
                         .when((_, event) -> event.changes(pod -> PodInfo.of(pod).requests())),
                 QueueingHint.on(Node.class, UPDATE)
-                        .when(
-                                (_, event) ->
-                                        event.changes(
-                                                node ->
-                                                        node.getStatus() == null
-                                                                ? Map.of()
-                                                                : node.getStatus()
-                                                                        .getAllocatable())));
+                        .when((_, event) ->
+                                event.changes(node ->
+                                        node.getStatus() == null
+                                                ? Map.of()
+                                                : node.getStatus().getAllocatable())));
     }
 }

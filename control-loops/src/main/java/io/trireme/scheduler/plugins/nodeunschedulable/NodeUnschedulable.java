@@ -40,9 +40,8 @@ public final class NodeUnschedulable implements Plugin.Filter, Plugin.NodeLocal 
     public List<QueueingHint<?>> queueingHints() {
         return List.of(
                 QueueingHint.on(Node.class, UPDATE)
-                        .when(
-                                (_, event) ->
-                                        event.changes(NodeUnschedulable::isCordoned)
-                                                && !isCordoned(event.object())));
+                        .when((_, event) ->
+                                event.changes(NodeUnschedulable::isCordoned)
+                                        && !isCordoned(event.object())));
     }
 }

@@ -24,12 +24,8 @@ record AttachedVolume(String driver, String handle) {
                 .or(() -> inTree("gce-pd", spec.getGcePersistentDisk(), disk -> disk.getPdName()))
                 .or(() -> inTree("azure-disk", spec.getAzureDisk(), disk -> disk.getDiskURI()))
                 .or(() -> inTree("cinder", spec.getCinder(), disk -> disk.getVolumeID()))
-                .or(
-                        () ->
-                                inTree(
-                                        "portworx-volume",
-                                        spec.getPortworxVolume(),
-                                        d -> d.getVolumeID()));
+                .or(() ->
+                        inTree("portworx-volume", spec.getPortworxVolume(), d -> d.getVolumeID()));
     }
 
     /** A disk that a pod names directly. */
@@ -38,12 +34,8 @@ record AttachedVolume(String driver, String handle) {
                 .or(() -> inTree("gce-pd", spec.getGcePersistentDisk(), disk -> disk.getPdName()))
                 .or(() -> inTree("azure-disk", spec.getAzureDisk(), disk -> disk.getDiskURI()))
                 .or(() -> inTree("cinder", spec.getCinder(), disk -> disk.getVolumeID()))
-                .or(
-                        () ->
-                                inTree(
-                                        "portworx-volume",
-                                        spec.getPortworxVolume(),
-                                        d -> d.getVolumeID()));
+                .or(() ->
+                        inTree("portworx-volume", spec.getPortworxVolume(), d -> d.getVolumeID()));
     }
 
     /** The volume that will be provisioned for a claim. */

@@ -64,10 +64,8 @@ public final class NodeVolumeLimits implements Plugin.PreFilter, Plugin.Filter {
                         .when((_, event) -> mayAttach(event.object())),
                 QueueingHint.on(VolumeAttachment.class, Action.DELETE),
                 QueueingHint.on(PersistentVolumeClaim.class, Action.ADD, Action.UPDATE)
-                        .when(
-                                (pod, event) ->
-                                        PodClaims.of(pod.pod())
-                                                .contains(ObjectKey.of(event.object()))));
+                        .when((pod, event) ->
+                                PodClaims.of(pod.pod()).contains(ObjectKey.of(event.object()))));
     }
 
     /** The claims of a deleted pod may be gone too. */

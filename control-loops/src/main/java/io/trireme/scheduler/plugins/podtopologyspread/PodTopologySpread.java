@@ -71,10 +71,9 @@ public final class PodTopologySpread
                         : List.of();
         if (!own.isEmpty()) {
             return sources.stream()
-                    .map(
-                            one ->
-                                    SpreadConstraint.of(
-                                            pod, one, SpreadConstraint.selector(pod, one), keys))
+                    .map(one ->
+                            SpreadConstraint.of(
+                                    pod, one, SpreadConstraint.selector(pod, one), keys))
                     .toList();
         }
         Selector deduced = defaults.selector(pod);
@@ -142,14 +141,12 @@ public final class PodTopologySpread
         }
         List<DomainCounts> counts =
                 constraints.stream()
-                        .map(
-                                one ->
-                                        count(
-                                                one.peers(),
-                                                isByHostname(one)
-                                                        ? Partition.byNode(
-                                                                DefaultConstraints.HOSTNAME)
-                                                        : one.partition()))
+                        .map(one ->
+                                count(
+                                        one.peers(),
+                                        isByHostname(one)
+                                                ? Partition.byNode(DefaultConstraints.HOSTNAME)
+                                                : one.partition()))
                         .toList();
         var scored = new ArrayList<>(feasible);
         if (needsAllLabels(pod)) {
@@ -231,10 +228,9 @@ public final class PodTopologySpread
         return List.of(
                 QueueingHint.on(Pod.class, ADD, UPDATE, DELETE).when(this::concernsPeer),
                 QueueingHint.on(Node.class, UPDATE, DELETE)
-                        .when(
-                                (_, event) ->
-                                        event.changes(Fields::labels)
-                                                || event.changes(Tolerations::taints)));
+                        .when((_, event) ->
+                                event.changes(Fields::labels)
+                                        || event.changes(Tolerations::taints)));
     }
 
     private boolean concernsPeer(PodInfo pod, ClusterEvent<Pod> event) {

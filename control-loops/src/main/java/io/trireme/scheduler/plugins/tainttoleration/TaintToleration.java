@@ -62,9 +62,8 @@ public final class TaintToleration
     public List<QueueingHint<?>> queueingHints() {
         return List.of(
                 QueueingHint.on(Node.class, UPDATE)
-                        .when(
-                                (pod, event) ->
-                                        event.changes(Tolerations::taints)
-                                                && tolerates(pod, event.object())));
+                        .when((pod, event) ->
+                                event.changes(Tolerations::taints)
+                                        && tolerates(pod, event.object())));
     }
 }

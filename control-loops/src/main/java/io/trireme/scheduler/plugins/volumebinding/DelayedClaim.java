@@ -34,13 +34,12 @@ record DelayedClaim(
         return caches.findClass(claim)
                 .filter(one -> "WaitForFirstConsumer".equals(one.getVolumeBindingMode()))
                 .filter(_ -> VolumeStates.volumeOf(claim).isEmpty())
-                .map(
-                        one ->
-                                new DelayedClaim(
-                                        claim,
-                                        one,
-                                        caches.candidates(claim),
-                                        caches.findCapacities(one).map(all -> enough(all, claim))));
+                .map(one ->
+                        new DelayedClaim(
+                                claim,
+                                one,
+                                caches.candidates(claim),
+                                caches.findCapacities(one).map(all -> enough(all, claim))));
     }
 
     private static List<Selector> enough(
@@ -91,11 +90,9 @@ record DelayedClaim(
         Map<String, String> labels = Fields.labels(node);
         return !requirements.isEmpty()
                 && requirements.stream()
-                        .allMatch(
-                                one ->
-                                        labels.containsKey(one.getKey())
-                                                && one.getValues()
-                                                        .contains(labels.get(one.getKey())));
+                        .allMatch(one ->
+                                labels.containsKey(one.getKey())
+                                        && one.getValues().contains(labels.get(one.getKey())));
     }
 
     /** A volume that is being provisioned may be what has used up the published capacity. */

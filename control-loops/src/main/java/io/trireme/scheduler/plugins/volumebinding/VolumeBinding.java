@@ -50,19 +50,16 @@ public final class VolumeBinding
     public List<QueueingHint<?>> queueingHints() {
         return List.of(
                 QueueingHint.on(PersistentVolumeClaim.class, Action.ADD, Action.UPDATE)
-                        .when(
-                                (pod, event) ->
-                                        PodClaims.of(pod.pod())
-                                                .contains(ObjectKey.of(event.object()))),
+                        .when((pod, event) ->
+                                PodClaims.of(pod.pod()).contains(ObjectKey.of(event.object()))),
                 QueueingHint.on(PersistentVolume.class, Action.values()),
                 QueueingHint.on(StorageClass.class, Action.ADD, Action.UPDATE)
                         .when((_, event) -> event.changes(StorageClass::getAllowedTopologies)),
                 QueueingHint.on(Node.class, Action.ADD, Action.UPDATE)
                         .when((_, event) -> event.changes(Fields::labels)),
                 QueueingHint.on(CSIDriver.class, Action.UPDATE, Action.DELETE)
-                        .when(
-                                (_, event) ->
-                                        event.changes(one -> one.getSpec().getStorageCapacity())),
+                        .when((_, event) ->
+                                event.changes(one -> one.getSpec().getStorageCapacity())),
                 QueueingHint.on(CSIStorageCapacity.class, Action.ADD, Action.UPDATE),
                 // A pod that loses its assumption gives up the volumes that were assumed for it.
                 QueueingHint.on(Pod.class, Action.DELETE)

@@ -59,10 +59,8 @@ public final class VolumeRestrictions implements Plugin.PreFilter, Plugin.Filter
                 QueueingHint.on(Pod.class, Action.DELETE)
                         .when((pod, event) -> sharesVolume(pod.pod(), event.object())),
                 QueueingHint.on(PersistentVolumeClaim.class, Action.ADD, Action.DELETE)
-                        .when(
-                                (pod, event) ->
-                                        PodClaims.of(pod.pod())
-                                                .contains(ObjectKey.of(event.object()))));
+                        .when((pod, event) ->
+                                PodClaims.of(pod.pod()).contains(ObjectKey.of(event.object()))));
     }
 
     private static boolean sharesVolume(Pod pod, Pod other) {

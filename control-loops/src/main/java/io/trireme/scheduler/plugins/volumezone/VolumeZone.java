@@ -58,10 +58,8 @@ public final class VolumeZone implements Plugin.PreFilter, Plugin.Filter {
                 QueueingHint.on(PersistentVolume.class, Action.ADD, Action.UPDATE)
                         .when((_, event) -> event.changes(VolumeZone::topologies)),
                 QueueingHint.on(PersistentVolumeClaim.class, Action.ADD, Action.UPDATE)
-                        .when(
-                                (pod, event) ->
-                                        PodClaims.of(pod.pod())
-                                                .contains(ObjectKey.of(event.object()))));
+                        .when((pod, event) ->
+                                PodClaims.of(pod.pod()).contains(ObjectKey.of(event.object()))));
     }
 
     /** Claims that are absent or have no volume are left to VolumeBinding. */

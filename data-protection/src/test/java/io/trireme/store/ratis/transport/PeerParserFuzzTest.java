@@ -143,10 +143,8 @@ final class PeerParserFuzzTest implements FuzzSuite {
                                         new AuthChange.AddUser("user", Optional.of(KEY))),
                                 new Command.GrantLease(new LeaseId(1), 60),
                                 new Command.RaiseVersion(ClusterVersion.CURRENT))
-                        .map(
-                                command ->
-                                        EntryCodec.encode(
-                                                new Entry(new UUID(1, 2), 3, List.of(command))))
+                        .map(command ->
+                                EntryCodec.encode(new Entry(new UUID(1, 2), 3, List.of(command))))
                         .toList();
         return Stream.concat(entries.stream(), Stream.of(EntryCodec.group(entries)))
                 .map(Bytes::array)

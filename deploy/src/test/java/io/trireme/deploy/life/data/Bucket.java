@@ -53,12 +53,11 @@ public final class Bucket implements Feature {
         this.world = world;
         this.mount = world.scheduler().directory().resolve("bucket");
         world.writeListeners()
-                .add(
-                        (process, what) -> {
-                            if (what.contains(mount + "/") && what.endsWith(".sealed")) {
-                                world.scheduler().trace(process.name() + " " + what);
-                            }
-                        });
+                .add((process, what) -> {
+                    if (what.contains(mount + "/") && what.endsWith(".sealed")) {
+                        world.scheduler().trace(process.name() + " " + what);
+                    }
+                });
         world.diskFaults()
                 .add(
                         new World.DiskFault() {
@@ -153,14 +152,13 @@ public final class Bucket implements Feature {
 
     private Optional<ServerProcess> findUploader(Instant after) {
         return world.readyServers().stream()
-                .filter(
-                        one ->
-                                one.archive()
-                                        .status()
-                                        .offSite()
-                                        .flatMap(ArchiveStatus.OffSite::newest)
-                                        .filter(after::isBefore)
-                                        .isPresent())
+                .filter(one ->
+                        one.archive()
+                                .status()
+                                .offSite()
+                                .flatMap(ArchiveStatus.OffSite::newest)
+                                .filter(after::isBefore)
+                                .isPresent())
                 .findFirst();
     }
 

@@ -91,10 +91,8 @@ public record Commands(World world) {
             configure(
                     machine,
                     world.machines().stream()
-                            .filter(
-                                    one ->
-                                            one.equals(machine)
-                                                    || setup.members().containsKey(one.name()))
+                            .filter(one ->
+                                    one.equals(machine) || setup.members().containsKey(one.name()))
                             .toList(),
                     settings);
             if (setup.clusterSettings().isPresent()) {

@@ -75,11 +75,10 @@ public final class MachineAccidents implements Feature {
         boolean majority = 2 * reverted.size() > world.members().size();
         List<Machine> late =
                 world.members().stream()
-                        .filter(
-                                one ->
-                                        majority
-                                                && !reverted.contains(one)
-                                                && context.planned().variant() % 4 > 0)
+                        .filter(one ->
+                                majority
+                                        && !reverted.contains(one)
+                                        && context.planned().variant() % 4 > 0)
                         .toList();
         if (majority) {
             witnesses = Optional.of(Witnesses.before(world, reverted));
@@ -154,21 +153,18 @@ public final class MachineAccidents implements Feature {
         while (clone.isOn()) {
             clone.findServer()
                     .filter(server -> server.store().members().all().size() == 1)
-                    .ifPresent(
-                            server -> {
-                                var _ =
-                                        server.process()
-                                                .submit(
-                                                        () ->
-                                                                server.store()
-                                                                        .commit(
-                                                                                Transaction.put(
-                                                                                        Bytes.utf8(
-                                                                                                "/registry/core/configmaps/life/"
-                                                                                                        + clone),
-                                                                                        Bytes.utf8(
-                                                                                                "{}"))));
-                            });
+                    .ifPresent(server -> {
+                        var _ =
+                                server.process()
+                                        .submit(() ->
+                                                server.store()
+                                                        .commit(
+                                                                Transaction.put(
+                                                                        Bytes.utf8(
+                                                                                "/registry/core/configmaps/life/"
+                                                                                        + clone),
+                                                                        Bytes.utf8("{}"))));
+                    });
             Thread.sleep(500);
         }
     }

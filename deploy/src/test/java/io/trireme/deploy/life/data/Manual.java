@@ -154,19 +154,16 @@ public final class Manual implements Feature {
 
     private static boolean follows(Machine machine, ServerProcess leader) {
         return findListed(machine, leader)
-                        .filter(
-                                one ->
-                                        !one.learner()
-                                                && one.address()
-                                                        .equals(Commands.peerAddress(machine)))
+                        .filter(one ->
+                                !one.learner()
+                                        && one.address().equals(Commands.peerAddress(machine)))
                         .isPresent()
                 && machine.findServer()
-                        .filter(
-                                one ->
-                                        one.isReady()
-                                                && one.config()
-                                                        .clusterId()
-                                                        .equals(leader.config().clusterId()))
+                        .filter(one ->
+                                one.isReady()
+                                        && one.config()
+                                                .clusterId()
+                                                .equals(leader.config().clusterId()))
                         .isPresent();
     }
 
@@ -174,21 +171,17 @@ public final class Manual implements Feature {
     public List<Observation.OperationResult> results() {
         var views = new TreeMap<String, String>();
         world.servers()
-                .forEach(
-                        one ->
-                                views.put(
-                                        one.name(),
-                                        one.config().clusterId()
-                                                + " "
-                                                + one.store().members().all()));
+                .forEach(one ->
+                        views.put(
+                                one.name(),
+                                one.config().clusterId() + " " + one.store().members().all()));
         return List.of(
                 new Observation.OperationResult(
                         "the membership",
                         findLeader()
-                                .filter(
-                                        leader ->
-                                                world.members().stream()
-                                                        .allMatch(one -> follows(one, leader)))
+                                .filter(leader ->
+                                        world.members().stream()
+                                                .allMatch(one -> follows(one, leader)))
                                 .isPresent(),
                         views));
     }

@@ -115,13 +115,10 @@ public final class RestoreChecks implements Feature {
             Map<String, String> restored = SharedSecrets.read(pki).files();
             List<String> wrong =
                     moment.secrets.keySet().stream()
-                            .filter(
-                                    name ->
-                                            !name.equals(RecoveryKey.FILE_NAME)
-                                                    && !name.equals(EncryptionKey.FILE_NAME)
-                                                    && !moment.secrets
-                                                            .get(name)
-                                                            .equals(restored.get(name)))
+                            .filter(name ->
+                                    !name.equals(RecoveryKey.FILE_NAME)
+                                            && !name.equals(EncryptionKey.FILE_NAME)
+                                            && !moment.secrets.get(name).equals(restored.get(name)))
                             .map("credentials of "::concat)
                             .toList();
             world.observe(

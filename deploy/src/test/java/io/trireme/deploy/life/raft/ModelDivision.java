@@ -108,11 +108,10 @@ record ModelDivision(ModelMember member) {
         } else {
             member.leader
                     .flatMap(member::findPeer)
-                    .ifPresent(
-                            peer ->
-                                    info.getFollowerInfoBuilder()
-                                            .getLeaderInfoBuilder()
-                                            .setId(peer.getRaftPeerProto()));
+                    .ifPresent(peer ->
+                            info.getFollowerInfoBuilder()
+                                    .getLeaderInfoBuilder()
+                                    .setId(peer.getRaftPeerProto()));
         }
         return info.build();
     }

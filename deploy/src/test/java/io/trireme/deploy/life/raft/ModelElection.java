@@ -100,11 +100,9 @@ final class ModelElection {
             if (member.votes(peer.getId()) && !peer.getId().equals(member.self())) {
                 var addressed = request.setServerRequest(member.headTo(peer.getId())).build();
                 calls.add(
-                        member.server.process.submit(
-                                () ->
-                                        replies.put(
-                                                peer.getId(),
-                                                member.server.rpc.requestVote(addressed))));
+                        member.server.process.submit(() ->
+                                replies.put(
+                                        peer.getId(), member.server.rpc.requestVote(addressed))));
             }
         }
         Predicate<RaftPeerId> granted =

@@ -118,22 +118,19 @@ final class ModelLeader {
 
     void answer(long index, Message result) {
         Optional.ofNullable(pending.remove(index))
-                .ifPresent(
-                        one ->
-                                one.result.complete(
-                                        one.reply
-                                                .setSuccess()
-                                                .setMessage(result)
-                                                .setLogIndex(index)
-                                                .build()));
+                .ifPresent(one ->
+                        one.result.complete(
+                                one.reply
+                                        .setSuccess()
+                                        .setMessage(result)
+                                        .setLogIndex(index)
+                                        .build()));
     }
 
     void rejectPending() {
         pending.values()
-                .forEach(
-                        one ->
-                                one.result.complete(
-                                        one.reply.setException(member.notLeader()).build()));
+                .forEach(one ->
+                        one.result.complete(one.reply.setException(member.notLeader()).build()));
     }
 
     private void updateAppenders() {
@@ -167,11 +164,10 @@ final class ModelLeader {
                     member.self()
                             + " changes the members to "
                             + GroupStatus.peers(log.members()).stream()
-                                    .filter(
-                                            peer ->
-                                                    log.members()
-                                                            .getCurrentPeers(peer.getStartupRole())
-                                                            .contains(peer))
+                                    .filter(peer ->
+                                            log.members()
+                                                    .getCurrentPeers(peer.getStartupRole())
+                                                    .contains(peer))
                                     .map(peer -> peer + " " + peer.getStartupRole())
                                     .toList());
             append(

@@ -94,11 +94,9 @@ final class ModelLog {
     void append(List<LogEntryProto> offered) throws IOException {
         List<LogEntryProto> fresh =
                 offered.stream()
-                        .dropWhile(
-                                one ->
-                                        one.getIndex() < getStartIndex()
-                                                || TermIndex.valueOf(one)
-                                                        .equals(at(one.getIndex())))
+                        .dropWhile(one ->
+                                one.getIndex() < getStartIndex()
+                                        || TermIndex.valueOf(one).equals(at(one.getIndex())))
                         .toList();
         if (fresh.isEmpty()) {
             return;
@@ -143,9 +141,8 @@ final class ModelLog {
                         .filter(LogEntryProto::hasConfigurationEntry)
                         .findFirst()
                         .map(LogProtoUtils::toRaftConfiguration)
-                        .filter(
-                                logged ->
-                                        logged.getLogEntryIndex() >= baseMembers.getLogEntryIndex())
+                        .filter(logged ->
+                                logged.getLogEntryIndex() >= baseMembers.getLogEntryIndex())
                         .orElse(baseMembers);
     }
 

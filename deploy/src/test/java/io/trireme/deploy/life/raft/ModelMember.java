@@ -129,14 +129,13 @@ final class ModelMember {
 
     /** Starts a thread. A failure of the disk in it stops the store. */
     void spawn(Work work) {
-        server.process.spawn(
-                () -> {
-                    try {
-                        work.run();
-                    } catch (IOException | UncheckedIOException e) {
-                        fail(e);
-                    }
-                });
+        server.process.spawn(() -> {
+            try {
+                work.run();
+            } catch (IOException | UncheckedIOException e) {
+                fail(e);
+            }
+        });
     }
 
     private void fail(Exception cause) {
@@ -174,14 +173,13 @@ final class ModelMember {
     /** During a change, both the old and the new voters need a majority (Raft §6). */
     boolean isQuorum(Predicate<RaftPeerId> agrees) {
         return Stream.of(log.members().getCurrentPeers(), log.members().getPreviousPeers())
-                .allMatch(
-                        voters ->
-                                voters.isEmpty()
-                                        || voters.stream()
-                                                        .map(RaftPeer::getId)
-                                                        .filter(agrees.or(self()::equals))
-                                                        .count()
-                                                > voters.size() / 2);
+                .allMatch(voters ->
+                        voters.isEmpty()
+                                || voters.stream()
+                                                .map(RaftPeer::getId)
+                                                .filter(agrees.or(self()::equals))
+                                                .count()
+                                        > voters.size() / 2);
     }
 
     RaftRpcRequestProto headTo(RaftPeerId peer) {
@@ -286,11 +284,10 @@ final class ModelMember {
             long matched = previous.getIndex() + request.getEntriesCount();
             log.commit(Math.min(request.getLeaderCommit(), matched));
             request.getCommitInfosList()
-                    .forEach(
-                            one ->
-                                    noteCommit(
-                                            RaftPeerId.valueOf(one.getServer().getId()),
-                                            one.getCommitIndex()));
+                    .forEach(one ->
+                            noteCommit(
+                                    RaftPeerId.valueOf(one.getServer().getId()),
+                                    one.getCommitIndex()));
             reply.setResult(AppendResult.SUCCESS).setNextIndex(matched + 1);
         }
         return reply.setTerm(term).setFollowerCommit(log.getLastCommittedIndex()).build();

@@ -134,13 +134,12 @@ final class ModelServer {
 
     public CompletableFuture<RaftClientReply> setConfigurationAsync(
             SetConfigurationRequest request) {
-        return process.submit(
-                () -> {
-                    require(request.getRaftGroupId())
-                            .requireLeading()
-                            .changeMembers(request.getArguments());
-                    return success(request);
-                });
+        return process.submit(() -> {
+            require(request.getRaftGroupId())
+                    .requireLeading()
+                    .changeMembers(request.getArguments());
+            return success(request);
+        });
     }
 
     public RaftClientReply transferLeadership(TransferLeadershipRequest request)

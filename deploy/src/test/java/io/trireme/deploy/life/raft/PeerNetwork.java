@@ -97,37 +97,26 @@ public final class PeerNetwork {
         SimulatedProcess.current().requireAlive();
         var caller = OWNERS.computeIfAbsent(client, _ -> SimulatedProcess.current());
         var reply = new CompletableFuture<A>();
-        travel(
-                () -> {
-                    List<Listener> there =
-                            LISTENERS.values().stream()
-                                    .filter(
-                                            one ->
-                                                    one.simulation.equals(Scheduler.current())
-                                                            && one.address.equals(address)
-                                                            && address.startsWith(
-                                                                    ((Machine)
-                                                                                            one
-                                                                                                    .process
-                                                                                                    .hardware())
-                                                                                    .address()
-                                                                            + ":"))
-                                    .toList();
-                    if (there.isEmpty()) {
-                        reply.completeExceptionally(new ConnectException("Connection refused"));
-                    }
-                    there.stream()
-                            .filter(one -> reaches(caller, one.process))
-                            .findFirst()
-                            .ifPresent(
-                                    one ->
-                                            one.process.spawn(
-                                                    () ->
-                                                            sendBack(
-                                                                    one.answer(call, request),
-                                                                    caller,
-                                                                    reply)));
-                });
+        travel(() -> {
+            List<Listener> there =
+                    LISTENERS.values().stream()
+                            .filter(one ->
+                                    one.simulation.equals(Scheduler.current())
+                                            && one.address.equals(address)
+                                            && address.startsWith(
+                                                    ((Machine) one.process.hardware()).address()
+                                                            + ":"))
+                            .toList();
+            if (there.isEmpty()) {
+                reply.completeExceptionally(new ConnectException("Connection refused"));
+            }
+            there.stream()
+                    .filter(one -> reaches(caller, one.process))
+                    .findFirst()
+                    .ifPresent(one ->
+                            one.process.spawn(
+                                    () -> sendBack(one.answer(call, request), caller, reply)));
+        });
         return limit(reply, limit.toNanos());
     }
 
@@ -135,20 +124,15 @@ public final class PeerNetwork {
             CompletableFuture<A> answer, SimulatedProcess caller, CompletableFuture<A> reply) {
         var server = SimulatedProcess.current();
         var _ =
-                answer.whenComplete(
-                        (value, failure) ->
-                                travel(
-                                        () -> {
-                                            if (caller.isAlive()
-                                                    && server.isAlive()
-                                                    && reaches(server, caller)) {
-                                                var _ =
-                                                        failure == null
-                                                                ? reply.complete(value)
-                                                                : reply.completeExceptionally(
-                                                                        failure);
-                                            }
-                                        }));
+                answer.whenComplete((value, failure) ->
+                        travel(() -> {
+                            if (caller.isAlive() && server.isAlive() && reaches(server, caller)) {
+                                var _ =
+                                        failure == null
+                                                ? reply.complete(value)
+                                                : reply.completeExceptionally(failure);
+                            }
+                        }));
     }
 
     private static void travel(Runnable arrival) {

@@ -26,14 +26,13 @@ public record RaftStores() implements Stores {
             RatisStore store = new Founding(server.config()).openStore(new MetricRegistry());
             var _ =
                     store.fault()
-                            .thenAccept(
-                                    fault -> {
-                                        if (RepairableFault.isLostData(fault)) {
-                                            server.reopen();
-                                        } else {
-                                            exit(server, fault);
-                                        }
-                                    });
+                            .thenAccept(fault -> {
+                                if (RepairableFault.isLostData(fault)) {
+                                    server.reopen();
+                                } else {
+                                    exit(server, fault);
+                                }
+                            });
             return store;
         } catch (RuntimeException e) {
             exit(server, e);
@@ -60,16 +59,14 @@ public record RaftStores() implements Stores {
 
     @Override
     public void start(ServerProcess server) {
-        server.whenReady(
-                () -> {
-                    server.own(
-                            Membership.startRecordingOwnAddress(
-                                    server.config(), server.store().members()));
-                    server.own(new KnownPeers(server.config()).follow(server.store().members()));
-                    server.own(
-                            new Timeline(server.store(), server.config().clusterId())
-                                    .startRecordingAncestors());
-                });
+        server.whenReady(() -> {
+            server.own(
+                    Membership.startRecordingOwnAddress(server.config(), server.store().members()));
+            server.own(new KnownPeers(server.config()).follow(server.store().members()));
+            server.own(
+                    new Timeline(server.store(), server.config().clusterId())
+                            .startRecordingAncestors());
+        });
     }
 
     @Override

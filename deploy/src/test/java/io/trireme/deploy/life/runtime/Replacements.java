@@ -39,22 +39,20 @@ final class Replacements {
         method.findAttribute(Attributes.runtimeInvisibleAnnotations()).stream()
                 .flatMap(all -> all.annotations().stream())
                 .filter(one -> one.classSymbol().equals(MARK))
-                .flatMap(
-                        one ->
-                                ((AnnotationValue.OfArray) one.elements().getFirst().value())
-                                        .values().stream())
+                .flatMap(one ->
+                        ((AnnotationValue.OfArray) one.elements().getFirst().value())
+                                .values().stream())
                 .map(value -> ((AnnotationValue.OfString) value).stringValue().split("#", 2))
                 .map(parts -> key(ClassDesc.of(parts[0]), parts.length > 1 ? parts[1] : name))
-                .forEach(
-                        key ->
-                                byOriginal
-                                        .computeIfAbsent(key, _ -> new ArrayList<>())
-                                        .add(
-                                                MethodHandleDesc.ofMethod(
-                                                        DirectMethodHandleDesc.Kind.STATIC,
-                                                        owner,
-                                                        name,
-                                                        method.methodTypeSymbol())));
+                .forEach(key ->
+                        byOriginal
+                                .computeIfAbsent(key, _ -> new ArrayList<>())
+                                .add(
+                                        MethodHandleDesc.ofMethod(
+                                                DirectMethodHandleDesc.Kind.STATIC,
+                                                owner,
+                                                name,
+                                                method.methodTypeSymbol())));
     }
 
     boolean has(ClassDesc owner, String name) {
@@ -67,10 +65,8 @@ final class Replacements {
     Optional<DirectMethodHandleDesc> find(
             ClassDesc caller, ClassDesc owner, String name, MethodTypeDesc type) {
         return byOriginal.getOrDefault(key(owner, name), List.of()).stream()
-                .filter(
-                        one ->
-                                !one.owner().equals(caller)
-                                        && accepts(one.invocationType(), type, owner))
+                .filter(one ->
+                        !one.owner().equals(caller) && accepts(one.invocationType(), type, owner))
                 .findFirst();
     }
 

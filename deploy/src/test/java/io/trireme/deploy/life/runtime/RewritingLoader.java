@@ -66,9 +66,8 @@ final class RewritingLoader extends ClassLoader {
                     && replacements.has(member.owner().asSymbol(), member.name().stringValue())) {
                 return format.transformClass(
                         type,
-                        ClassTransform.transformingMethodBodies(
-                                        (code, element) ->
-                                                rewrite(type.thisClass().asSymbol(), code, element))
+                        ClassTransform.transformingMethodBodies((code, element) ->
+                                        rewrite(type.thisClass().asSymbol(), code, element))
                                 .andThen(
                                         ClassTransform.transformingMethods(
                                                 RewritingLoader::dropClassMonitor)));
@@ -114,16 +113,15 @@ final class RewritingLoader extends ClassLoader {
                 arguments[1] = found.orElse(target);
                 // A static method must capture exactly the types of its parameters.
                 MethodTypeDesc captured =
-                        found.map(
-                                        one ->
-                                                MethodTypeDesc.of(
-                                                        lambda.typeSymbol().returnType(),
-                                                        one.invocationType()
-                                                                .parameterList()
-                                                                .subList(
-                                                                        0,
-                                                                        lambda.typeSymbol()
-                                                                                .parameterCount())))
+                        found.map(one ->
+                                        MethodTypeDesc.of(
+                                                lambda.typeSymbol().returnType(),
+                                                one.invocationType()
+                                                        .parameterList()
+                                                        .subList(
+                                                                0,
+                                                                lambda.typeSymbol()
+                                                                        .parameterCount())))
                                 .orElse(lambda.typeSymbol());
                 code.invokedynamic(
                         DynamicCallSiteDesc.of(

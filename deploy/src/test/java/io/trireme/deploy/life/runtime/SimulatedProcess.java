@@ -59,18 +59,17 @@ public final class SimulatedProcess {
     /** Runs a task on a new thread. The result stays incomplete if the process ends first. */
     public <T> CompletableFuture<T> submit(Callable<T> task) {
         var result = new CompletableFuture<T>();
-        spawn(
-                () -> {
-                    try {
-                        T value = task.call();
-                        requireAlive();
-                        result.complete(value);
-                    } catch (Exception e) {
-                        requireAlive();
-                        scheduler.failIfBug(e);
-                        result.completeExceptionally(e);
-                    }
-                });
+        spawn(() -> {
+            try {
+                T value = task.call();
+                requireAlive();
+                result.complete(value);
+            } catch (Exception e) {
+                requireAlive();
+                scheduler.failIfBug(e);
+                result.completeExceptionally(e);
+            }
+        });
         return result;
     }
 

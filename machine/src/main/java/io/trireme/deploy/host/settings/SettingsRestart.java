@@ -97,10 +97,9 @@ public final class SettingsRestart implements HostExtension {
             changing =
                     operations
                             .find("")
-                            .filter(
-                                    one ->
-                                            one.progress().phase().active()
-                                                    && one.kind().equals(SettingsChange.KIND))
+                            .filter(one ->
+                                    one.progress().phase().active()
+                                            && one.kind().equals(SettingsChange.KIND))
                             .isPresent();
         } catch (IOException e) {
             Instant limit =

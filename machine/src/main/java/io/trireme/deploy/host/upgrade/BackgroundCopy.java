@@ -27,11 +27,10 @@ final class BackgroundCopy {
     private BackgroundCopy(String operation, Work work) {
         this.operation = operation;
         this.result =
-                new FutureTask<>(
-                        () -> {
-                            work.run(text -> progress = text);
-                            return null;
-                        });
+                new FutureTask<>(() -> {
+                    work.run(text -> progress = text);
+                    return null;
+                });
         this.thread = Thread.ofPlatform().daemon().name("upgrade-copy").unstarted(result);
     }
 

@@ -223,11 +223,10 @@ public final class UpgradeExtension implements HostExtension {
             throws IOException, InterruptedException {
         Action action = service == Service.SERVER ? host::restartServer : host::restartAgent;
         var result =
-                new FutureTask<Void>(
-                        () -> {
-                            action.run(attempt);
-                            return null;
-                        });
+                new FutureTask<Void>(() -> {
+                    action.run(attempt);
+                    return null;
+                });
         Thread thread = Thread.ofPlatform().daemon().name("upgrade-restart").start(result);
         try {
             while (!thread.join(Watchdog.PERIOD)) {

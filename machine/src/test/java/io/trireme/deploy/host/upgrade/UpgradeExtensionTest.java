@@ -243,7 +243,8 @@ final class UpgradeExtensionTest {
                 root.resolve("upgrade.json"),
                 """
                 {"operation":"id","sha256":"%s","format":"TARBALL","rollbackSeconds":30,
-                "switched":["SERVER"],"armed":true,"wentBack":""}"""
+                "switched":["SERVER"],"armed":true,"wentBack":""}\
+                """
                         .formatted(arguments.get(UpgradeTasks.SHA256)));
         commits = false;
         startRunner();

@@ -91,10 +91,8 @@ public final class ContainerConfigs {
                                                         seccompDirectory,
                                                         nodeMaskedPaths)));
         resolved.environment()
-                .forEach(
-                        (name, value) ->
-                                config.addEnvs(
-                                        Cri.KeyValue.newBuilder().setKey(name).setValue(value)));
+                .forEach((name, value) ->
+                        config.addEnvs(Cri.KeyValue.newBuilder().setKey(name).setValue(value)));
         return config.build();
     }
 

@@ -40,12 +40,11 @@ public final class HostsFile {
         return aliases.isEmpty()
                 ? ""
                 : aliases.stream()
-                        .map(
-                                alias ->
-                                        alias.getIp()
-                                                + "\t"
-                                                + String.join("\t", alias.getHostnames())
-                                                + "\n")
+                        .map(alias ->
+                                alias.getIp()
+                                        + "\t"
+                                        + String.join("\t", alias.getHostnames())
+                                        + "\n")
                         .collect(Collectors.joining("", "\n# Entries added by HostAliases.\n", ""));
     }
 }

@@ -115,11 +115,10 @@ public record PodDns(Cri.DNSConfig config, List<Problem> warnings) {
 
     private static List<String> remoteServers(Cri.DNSConfig config) {
         return config.getServersList().stream()
-                .filter(
-                        server ->
-                                IpPrefix.parseAddress(server)
-                                        .filter(InetAddress::isLoopbackAddress)
-                                        .isEmpty())
+                .filter(server ->
+                        IpPrefix.parseAddress(server)
+                                .filter(InetAddress::isLoopbackAddress)
+                                .isEmpty())
                 .toList();
     }
 

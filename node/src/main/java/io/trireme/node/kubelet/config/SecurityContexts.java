@@ -48,9 +48,8 @@ final class SecurityContexts {
         var shared = podContext(pod);
         boolean privileged =
                 PodContainer.of(pod).stream()
-                        .anyMatch(
-                                container ->
-                                        Boolean.TRUE.equals(own(container.spec()).getPrivileged()));
+                        .anyMatch(container ->
+                                Boolean.TRUE.equals(own(container.spec()).getPrivileged()));
         var context =
                 Cri.LinuxSandboxSecurityContext.newBuilder()
                         .setNamespaceOptions(namespaces(pod))

@@ -50,14 +50,13 @@ final class CsiNodeInfo {
     void requireNoCollision(CsiPlugin plugin) throws InterruptedException {
         Map<String, String> labels = nodes.require(key).getMetadata().getLabels();
         plugin.topology()
-                .forEach(
-                        (label, value) -> {
-                            if (!labels.getOrDefault(label, value).equals(value)) {
-                                throw new RegistrationException(
-                                        "detected topology value collision: driver reported \"%s\":\"%s\" but existing label is \"%s\":\"%s\""
-                                                .formatted(label, value, label, labels.get(label)));
-                            }
-                        });
+                .forEach((label, value) -> {
+                    if (!labels.getOrDefault(label, value).equals(value)) {
+                        throw new RegistrationException(
+                                "detected topology value collision: driver reported \"%s\":\"%s\" but existing label is \"%s\":\"%s\""
+                                        .formatted(label, value, label, labels.get(label)));
+                    }
+                });
     }
 
     /**

@@ -107,10 +107,8 @@ public final class DeviceManager implements AutoCloseable {
                     .allocationsOf(pod, name)
                     .forEach(one -> plugins.findHealth(one).ifPresent(put));
             findContainer(status, name)
-                    .ifPresent(
-                            own ->
-                                    own.setAllocatedResourcesStatus(
-                                            List.copyOf(resources.values())));
+                    .ifPresent(own ->
+                            own.setAllocatedResourcesStatus(List.copyOf(resources.values())));
         }
     }
 

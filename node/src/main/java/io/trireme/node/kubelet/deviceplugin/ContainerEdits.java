@@ -45,9 +45,8 @@ final class ContainerEdits {
     static void apply(ContainerResponse edits, Cri.ContainerConfig.Builder config) {
         var variables = new TreeMap<>(edits.getEnvsMap());
         config.getEnvsList().forEach(own -> variables.remove(own.getKey()));
-        variables.forEach(
-                (name, value) ->
-                        config.addEnvs(Cri.KeyValue.newBuilder().setKey(name).setValue(value)));
+        variables.forEach((name, value) ->
+                config.addEnvs(Cri.KeyValue.newBuilder().setKey(name).setValue(value)));
         for (var mount : edits.getMountsList()) {
             String path = mount.getContainerPath();
             if (config.getMountsList().stream()

@@ -62,11 +62,8 @@ final class DevicePlugin {
                                 DevicePluginGrpc::newBlockingStub,
                                 plugin -> {
                                     plugin.listAndWatch(EMPTY)
-                                            .forEachRemaining(
-                                                    list ->
-                                                            update(
-                                                                    Optional.of(byId(list)),
-                                                                    changed));
+                                            .forEachRemaining(list ->
+                                                    update(Optional.of(byId(list)), changed));
                                     return "the plugin ended ListAndWatch";
                                 });
             } catch (PluginException e) {
@@ -107,12 +104,10 @@ final class DevicePlugin {
 
     /** Empty while the plugin is not connected. */
     Optional<Set<String>> findUnhealthyIds() {
-        return devices.map(
-                all ->
-                        Set.copyOf(
-                                Maps.filterValues(
-                                                all, device -> !device.getHealth().equals(HEALTHY))
-                                        .keySet()));
+        return devices.map(all ->
+                Set.copyOf(
+                        Maps.filterValues(all, device -> !device.getHealth().equals(HEALTHY))
+                                .keySet()));
     }
 
     boolean isConnected() {

@@ -65,15 +65,14 @@ public record ClaimRecord(
         }
         var metadata = claim.getMetadata();
         return byDriver.entrySet().stream()
-                .map(
-                        part ->
-                                new ClaimRecord(
-                                        metadata.getNamespace(),
-                                        metadata.getName(),
-                                        metadata.getUid(),
-                                        part.getKey(),
-                                        part.getValue(),
-                                        List.of()))
+                .map(part ->
+                        new ClaimRecord(
+                                metadata.getNamespace(),
+                                metadata.getName(),
+                                metadata.getUid(),
+                                part.getKey(),
+                                part.getValue(),
+                                List.of()))
                 .toList();
     }
 

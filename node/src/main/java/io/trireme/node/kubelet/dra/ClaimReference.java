@@ -29,11 +29,9 @@ record ClaimReference(String name, boolean generated, Map<String, List<String>> 
         for (var entry : pod.getSpec().getResourceClaims()) {
             boolean generated = entry.getResourceClaimName() == null;
             findName(pod, entry)
-                    .ifPresent(
-                            claim ->
-                                    references.add(
-                                            new ClaimReference(
-                                                    claim, generated, requests(pod, entry))));
+                    .ifPresent(claim ->
+                            references.add(
+                                    new ClaimReference(claim, generated, requests(pod, entry))));
         }
         var extended = pod.getStatus().getExtendedResourceClaimStatus();
         if (extended != null) {
@@ -84,10 +82,9 @@ record ClaimReference(String name, boolean generated, Map<String, List<String>> 
         String uid = pod.getMetadata().getUid();
         if (generated
                 && claim.getMetadata().getOwnerReferences().stream()
-                        .noneMatch(
-                                owner ->
-                                        uid.equals(owner.getUid())
-                                                && Boolean.TRUE.equals(owner.getController()))) {
+                        .noneMatch(owner ->
+                                uid.equals(owner.getUid())
+                                        && Boolean.TRUE.equals(owner.getController()))) {
             throw new DeviceException("ResourceClaim " + name + " was not created for this pod");
         }
         if (claim.getStatus() == null || claim.getStatus().getAllocation() == null) {

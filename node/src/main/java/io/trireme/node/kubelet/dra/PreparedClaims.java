@@ -170,12 +170,11 @@ public final class PreparedClaims {
             List<String> requests =
                     ClaimReference.of(pod).stream()
                             .filter(reference -> reference.name().equals(claim.name()))
-                            .flatMap(
-                                    reference ->
-                                            reference
-                                                    .requests()
-                                                    .getOrDefault(container, List.of())
-                                                    .stream())
+                            .flatMap(reference ->
+                                    reference
+                                            .requests()
+                                            .getOrDefault(container, List.of())
+                                            .stream())
                             .toList();
             var devices =
                     claim.devices().stream()

@@ -91,10 +91,8 @@ public final class DownwardApi {
                                 pod.getSpec().getInitContainers().stream())
                         .filter(one -> one.getName().equals(name))
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new ContainerConfigException(
-                                                "container " + name + " not found"));
+                        .orElseThrow(() ->
+                                new ContainerConfigException("container " + name + " not found"));
         return resource(pod, container, selector);
     }
 

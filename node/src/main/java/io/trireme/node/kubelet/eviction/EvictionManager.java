@@ -152,13 +152,12 @@ public final class EvictionManager {
         }
         Threshold threshold = due.get().threshold();
         var victim = new EvictionPlan(due.get(), host.summary()).findVictim(pods.activePods());
-        victim.ifPresent(
-                found ->
-                        evict(
-                                found.pod(),
-                                Termination.underPressure(
-                                        found.message(), gracePeriod(threshold, found.pod())),
-                                threshold.signal().flagName));
+        victim.ifPresent(found ->
+                evict(
+                        found.pod(),
+                        Termination.underPressure(
+                                found.message(), gracePeriod(threshold, found.pod())),
+                        threshold.signal().flagName));
         return victim.map(EvictionPlan.Victim::pod).stream().toList();
     }
 

@@ -106,21 +106,19 @@ final class EvictionPlan {
                             .amount(signal.resource);
             findStats(pod).stream()
                     .flatMap(stats -> stats.containers().stream())
-                    .filter(
-                            stats ->
-                                    container.role() != PodContainer.Role.EPHEMERAL
-                                            && stats.name().equals(container.name()))
+                    .filter(stats ->
+                            container.role() != PodContainer.Role.EPHEMERAL
+                                    && stats.name().equals(container.name()))
                     .map(this::usage)
                     .filter(used -> used > request)
-                    .forEach(
-                            used ->
-                                    message.append(
-                                            "Container %s was using %s, request is %s, has larger consumption of %s. "
-                                                    .formatted(
-                                                            container.name(),
-                                                            text(used),
-                                                            text(request),
-                                                            signal.resource)));
+                    .forEach(used ->
+                            message.append(
+                                    "Container %s was using %s, request is %s, has larger consumption of %s. "
+                                            .formatted(
+                                                    container.name(),
+                                                    text(used),
+                                                    text(request),
+                                                    signal.resource)));
         }
         return message.toString();
     }

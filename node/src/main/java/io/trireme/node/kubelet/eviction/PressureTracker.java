@@ -41,12 +41,8 @@ final class PressureTracker {
                     threshold
                             .signal()
                             .observe(node)
-                            .filter(
-                                    found ->
-                                            isBelow(
-                                                    threshold,
-                                                    found,
-                                                    reclaiming.contains(threshold)));
+                            .filter(found ->
+                                    isBelow(threshold, found, reclaiming.contains(threshold)));
             if (observed.isEmpty()) {
                 continue;
             }

@@ -39,17 +39,14 @@ public enum Signal {
         return known.stream()
                 .filter(signal -> signal.flagName.equals(name))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new IllegalArgumentException(
-                                        "unsupported eviction signal \"%s\"; the signals are %s"
-                                                .formatted(
-                                                        name,
-                                                        known.stream()
-                                                                .map(signal -> signal.flagName)
-                                                                .collect(
-                                                                        Collectors.joining(
-                                                                                ", ")))));
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "unsupported eviction signal \"%s\"; the signals are %s"
+                                        .formatted(
+                                                name,
+                                                known.stream()
+                                                        .map(signal -> signal.flagName)
+                                                        .collect(Collectors.joining(", ")))));
     }
 
     boolean isDisk() {
@@ -73,20 +70,18 @@ public enum Signal {
                     case IMAGE_FS_INODES -> node.imageFs().map(Signal::inodes);
                     case PIDS ->
                             node.rlimit()
-                                    .map(
-                                            pids ->
-                                                    new Observation(
-                                                            pids.maxPid() - pids.runningProcesses(),
-                                                            pids.maxPid()));
+                                    .map(pids ->
+                                            new Observation(
+                                                    pids.maxPid() - pids.runningProcesses(),
+                                                    pids.maxPid()));
                 };
         return observed.filter(observation -> observation.capacity() > 0);
     }
 
     private static Optional<Observation> memory(MemoryStats memory) {
         return memory.availableBytes().stream()
-                .mapToObj(
-                        available ->
-                                new Observation(available, available + memory.workingSetBytes()))
+                .mapToObj(available ->
+                        new Observation(available, available + memory.workingSetBytes()))
                 .findFirst();
     }
 

@@ -35,10 +35,9 @@ final class StorageLimits {
             long limit = sizeLimit(volume);
             if (limit > 0
                     && stats.volumes().stream()
-                            .anyMatch(
-                                    used ->
-                                            used.name().equals(volume.getName())
-                                                    && used.fs().usedBytes() > limit)) {
+                            .anyMatch(used ->
+                                    used.name().equals(volume.getName())
+                                            && used.fs().usedBytes() > limit)) {
                 return Optional.of(
                         "Usage of EmptyDir volume \"%s\" exceeds the limit \"%s\". "
                                 .formatted(volume.getName(), volume.getEmptyDir().getSizeLimit()));
@@ -56,10 +55,9 @@ final class StorageLimits {
             long limit = Amounts.of(limits).amount(RESOURCE);
             if (limit > 0
                     && stats.containers().stream()
-                            .anyMatch(
-                                    used ->
-                                            used.name().equals(container.name())
-                                                    && usedBytes(used) > limit)) {
+                            .anyMatch(used ->
+                                    used.name().equals(container.name())
+                                            && usedBytes(used) > limit)) {
                 return Optional.of(
                         "Container %s exceeded its local ephemeral storage limit \"%s\". "
                                 .formatted(container.name(), limits.get(RESOURCE)));

@@ -147,13 +147,9 @@ public final class Enforcer {
         }
         var text =
                 new StringBuilder(watchdog.map(one -> one.device().toString()).orElse("") + "\n");
-        deadlines.forEach(
-                (uid, millis) ->
-                        CgroupPaths.ofPodInAnyClass(uid)
-                                .forEach(
-                                        path ->
-                                                text.append(
-                                                        millis + " " + uid + " " + path + "\n")));
+        deadlines.forEach((uid, millis) ->
+                CgroupPaths.ofPodInAnyClass(uid)
+                        .forEach(path -> text.append(millis + " " + uid + " " + path + "\n")));
         Files.createDirectories(directory);
         Durable.write(directory.resolve("deadlines"), text.toString());
         published = Optional.of(deadlines);
@@ -272,13 +268,8 @@ public final class Enforcer {
     private Optional<ProcessHandle> findProcess(Heartbeat heartbeat) {
         String script = directory.resolve(SCRIPT).toString();
         return ProcessHandle.of(heartbeat.pid())
-                .filter(
-                        one ->
-                                one.info()
-                                        .arguments()
-                                        .map(List::of)
-                                        .orElse(List.of())
-                                        .contains(script));
+                .filter(one ->
+                        one.info().arguments().map(List::of).orElse(List.of()).contains(script));
     }
 
     private String read(String file) throws IOException {

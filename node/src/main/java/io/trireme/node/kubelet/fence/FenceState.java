@@ -210,13 +210,11 @@ public final class FenceState {
 
     /** The pods whose volumes must be unstaged now. */
     public SortedSet<String> dueForUnstage(long nowMillis) {
-        return select(
-                entry ->
-                        !entry.unstaging
-                                && entry.staging != Staging.UNSTAGED
-                                && (entry.deadlineMillis <= nowMillis
-                                        || (shuttingDown
-                                                && (entry.guardWanted || entry.promised))));
+        return select(entry ->
+                !entry.unstaging
+                        && entry.staging != Staging.UNSTAGED
+                        && (entry.deadlineMillis <= nowMillis
+                                || (shuttingDown && (entry.guardWanted || entry.promised))));
     }
 
     /** Returns whether the pod is due. If so, it cannot start until {@link #endUnstage}. */
@@ -289,17 +287,16 @@ public final class FenceState {
         storedRevoked.stream().filter(uid -> !gone.contains(uid)).forEach(revoked::add);
         var declared = new TreeSet<String>();
         var withdrawn = new TreeSet<String>();
-        entries.forEach(
-                (uid, entry) -> {
-                    if (revoked.contains(uid)) {
-                        entry.deadlineMillis = 0;
-                    }
-                    if (mayLeave(uid, entry)) {
-                        withdrawn.add(uid);
-                    } else if (entry.enforced && !revoked.contains(uid)) {
-                        declared.add(uid);
-                    }
-                });
+        entries.forEach((uid, entry) -> {
+            if (revoked.contains(uid)) {
+                entry.deadlineMillis = 0;
+            }
+            if (mayLeave(uid, entry)) {
+                withdrawn.add(uid);
+            } else if (entry.enforced && !revoked.contains(uid)) {
+                declared.add(uid);
+            }
+        });
         Duration duration = handoverMillis.isPresent() ? HANDOVER_DURATION : DURATION;
         // This write may commit without a response. The enforcer then keeps the deadlines it has.
         long millis = Math.max(duration.toMillis(), otherBootMillisLeft(nowMillis));
@@ -330,11 +327,9 @@ public final class FenceState {
 
     /** Applies a renewal that the server has confirmed. It counts from when it was sent. */
     public void confirm(Renewal renewal) {
-        entries.forEach(
-                (uid, entry) ->
-                        entry.promised &=
-                                revoked.contains(uid)
-                                        || renewal.declaration().guarded().contains(uid));
+        entries.forEach((uid, entry) ->
+                entry.promised &=
+                        revoked.contains(uid) || renewal.declaration().guarded().contains(uid));
         for (String uid : renewal.declaration().pods()) {
             Entry entry = entries.get(uid);
             entry.deadlineMillis = renewal.sentMillis() + renewal.duration().toMillis();

@@ -62,11 +62,8 @@ public final class GuardFiles {
         List<String> lines = read("armed");
         return watchdog.map(Watchdog::device)
                 .filter(device -> lines.indexOf("failed " + device) == 0)
-                .map(
-                        device ->
-                                "cannot open the watchdog "
-                                        + device
-                                        + "; does another program use it?");
+                .map(device ->
+                        "cannot open the watchdog " + device + "; does another program use it?");
     }
 
     void publish(Set<String> uids) throws IOException {

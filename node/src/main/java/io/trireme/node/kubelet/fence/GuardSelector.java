@@ -54,12 +54,11 @@ final class GuardSelector {
         Optional<Boolean> enabled =
                 node.node()
                         .get()
-                        .map(
-                                own ->
-                                        NodeAgentNames.FENCE_WATCHDOG.equals(
-                                                own.getMetadata()
-                                                        .getAnnotations()
-                                                        .get(NodeAgentNames.FENCE_ANNOTATION)));
+                        .map(own ->
+                                NodeAgentNames.FENCE_WATCHDOG.equals(
+                                        own.getMetadata()
+                                                .getAnnotations()
+                                                .get(NodeAgentNames.FENCE_ANNOTATION)));
         for (var pod : pods.entrySet()) {
             Optional<Boolean> needed = enabled.orElse(false) ? findNeed(pod.getValue()) : enabled;
             if (needed.isPresent()) {

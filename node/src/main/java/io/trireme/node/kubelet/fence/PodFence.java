@@ -104,11 +104,8 @@ public final class PodFence {
             return context.client()
                             .resource(Pod.class)
                             .find(ObjectKey.of(pod))
-                            .filter(
-                                    now ->
-                                            now.getMetadata()
-                                                    .getUid()
-                                                    .equals(pod.getMetadata().getUid()))
+                            .filter(now ->
+                                    now.getMetadata().getUid().equals(pod.getMetadata().getUid()))
                             .filter(now -> PodStates.node(now).equals(context.nodeName()))
                             .filter(PodStates::active)
                             .isPresent()

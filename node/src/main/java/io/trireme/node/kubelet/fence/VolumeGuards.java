@@ -209,10 +209,8 @@ final class VolumeGuards implements VolumeFence, AutoCloseable {
 
     @Override
     public boolean mayStage(String podUid) {
-        return locked(
-                () ->
-                        !state.covers(podUid)
-                                || state.findObstacle(podUid, Uptime.millis()).isEmpty());
+        return locked(() ->
+                !state.covers(podUid) || state.findObstacle(podUid, Uptime.millis()).isEmpty());
     }
 
     @Override

@@ -83,11 +83,10 @@ public record CredentialProviderConfig(
 
     private static CredentialProviderConfig parse(JsonNode entry, Path binDirectory) {
         entry.propertyNames()
-                .forEach(
-                        field ->
-                                require(
-                                        FIELDS.contains(field),
-                                        "the field " + field + " is not supported"));
+                .forEach(field ->
+                        require(
+                                FIELDS.contains(field),
+                                "the field " + field + " is not supported"));
         String name = entry.path("name").asString("");
         require(name.matches("[^/ ]+"), "a provider's name must be a file name");
         Path program = binDirectory.toAbsolutePath().resolve(name);

@@ -50,10 +50,9 @@ record Ctr(ContainerRuntime runtime) {
                 TRANSFER_TIMEOUT,
                 process -> {
                     Future<?> _ =
-                            inBackground(
-                                    () ->
-                                            process.getInputStream()
-                                                    .transferTo(OutputStream.nullOutputStream()));
+                            inBackground(() ->
+                                    process.getInputStream()
+                                            .transferTo(OutputStream.nullOutputStream()));
                     try (var input = new Input(process.getOutputStream())) {
                         writer.run(input);
                     } catch (InputClosedException _) {
@@ -124,16 +123,15 @@ record Ctr(ContainerRuntime runtime) {
         try {
             Future<String> errors = inBackground(() -> readStart(process.getErrorStream()));
             Future<Integer> exitCode =
-                    inBackground(
-                            () -> {
-                                try {
-                                    work.run(process);
-                                } finally {
-                                    // A killed import would hold its content for a day.
-                                    var _ = process.waitFor(CALL_TIMEOUT);
-                                }
-                                return process.waitFor();
-                            });
+                    inBackground(() -> {
+                        try {
+                            work.run(process);
+                        } finally {
+                            // A killed import would hold its content for a day.
+                            var _ = process.waitFor(CALL_TIMEOUT);
+                        }
+                        return process.waitFor();
+                    });
             if (exitCode.get(timeout.toMillis(), TimeUnit.MILLISECONDS) != 0) {
                 throw new FailedException(name + " failed: " + errors.get().strip());
             }

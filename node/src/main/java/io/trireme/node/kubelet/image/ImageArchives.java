@@ -128,12 +128,11 @@ public final class ImageArchives {
         try {
             return Optional.of(Files.readAttributes(file, BasicFileAttributes.class))
                     .filter(BasicFileAttributes::isRegularFile)
-                    .map(
-                            found ->
-                                    new Version(
-                                            found.size(),
-                                            found.lastModifiedTime(),
-                                            Objects.toString(found.fileKey())));
+                    .map(found ->
+                            new Version(
+                                    found.size(),
+                                    found.lastModifiedTime(),
+                                    Objects.toString(found.fileKey())));
         } catch (NoSuchFileException _) {
             return Optional.empty();
         }
@@ -198,12 +197,11 @@ public final class ImageArchives {
 
     private void importAll(ArchiveFile archive, List<ArchiveFile.Image> named)
             throws IOException, InterruptedException {
-        ctr.importArchive(
-                out -> {
-                    try (var in = archive.open()) {
-                        in.transferTo(out);
-                    }
-                });
+        ctr.importArchive(out -> {
+            try (var in = archive.open()) {
+                in.transferTo(out);
+            }
+        });
         for (var image : named) {
             for (String alias : image.aliases()) {
                 ctr.tag(image.imported(), alias);

@@ -65,16 +65,12 @@ public final class ImageCollector {
         long wanted = imageFs.map(config::excessBytes).orElse(0L);
         long freed = free(wanted);
         return imageFs.filter(_ -> freed < wanted)
-                .map(
-                        fs ->
-                                "Insufficient free disk space on the node's image filesystem (%d%% of %d MiB used). Failed to free sufficient space by deleting unused images (freed %d bytes). Investigate disk usage, as it could be used by active images, logs, volumes, or other data."
-                                        .formatted(
-                                                100
-                                                        - fs.availableBytes()
-                                                                * 100
-                                                                / fs.capacityBytes(),
-                                                fs.capacityBytes() >> 20,
-                                                freed));
+                .map(fs ->
+                        "Insufficient free disk space on the node's image filesystem (%d%% of %d MiB used). Failed to free sufficient space by deleting unused images (freed %d bytes). Investigate disk usage, as it could be used by active images, logs, volumes, or other data."
+                                .formatted(
+                                        100 - fs.availableBytes() * 100 / fs.capacityBytes(),
+                                        fs.capacityBytes() >> 20,
+                                        freed));
     }
 
     public void removeAllUnused() throws InterruptedException {

@@ -75,13 +75,11 @@ public final class ImageFetcher implements PeerImages {
             try {
                 // The node may have the image for another tenant, so the decision is still needed.
                 ImageSources sources = ImageSources.fetch(client, query);
-                return present.filter(
-                                        one ->
-                                                ImageGrants.isNamed(one, sources.digest())
-                                                        || ImageGrants.isNamed(
-                                                                one,
-                                                                image.withDigest(sources.digest())
-                                                                        .canonical()))
+                return present.filter(one ->
+                                ImageGrants.isNamed(one, sources.digest())
+                                        || ImageGrants.isNamed(
+                                                one,
+                                                image.withDigest(sources.digest()).canonical()))
                                 .isPresent()
                         ? new PulledImage(
                                 present.get(), Optional.of(sources.peers().getFirst().name()))

@@ -47,10 +47,8 @@ final class ImageHistory {
     /** The images that may be removed, the least recently used first. */
     List<Cri.Image> removable() {
         return unused.stream()
-                .filter(
-                        image ->
-                                now.minus(times(image).detected()).compareTo(config.minimumAge())
-                                        >= 0)
+                .filter(image ->
+                        now.minus(times(image).detected()).compareTo(config.minimumAge()) >= 0)
                 .sorted(
                         Comparator.comparing((Cri.Image image) -> times(image).used())
                                 .thenComparing(image -> times(image).detected()))

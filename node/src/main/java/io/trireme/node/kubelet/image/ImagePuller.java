@@ -40,11 +40,10 @@ public final class ImagePuller {
         /** As in Kubernetes, a Secret keeps its images when its password changes. */
         List<String> grants() {
             return secretUid
-                    .map(
-                            uid ->
-                                    List.of(
-                                            ImageGrants.ofSecret(uid),
-                                            ImageGrants.ofCredential(auth.orElseThrow())))
+                    .map(uid ->
+                            List.of(
+                                    ImageGrants.ofSecret(uid),
+                                    ImageGrants.ofCredential(auth.orElseThrow())))
                     .orElse(ImageGrants.ANYONE);
         }
     }
@@ -67,11 +66,9 @@ public final class ImagePuller {
             PullRecords records,
             Optional<PeerImages> peers) {
         this.fallback =
-                peers.map(
-                        found ->
-                                new PeerFallback(
-                                        query -> transfer(found, query),
-                                        PeerFallback.Timing.DEFAULT));
+                peers.map(found ->
+                        new PeerFallback(
+                                query -> transfer(found, query), PeerFallback.Timing.DEFAULT));
         this.runtime = runtime;
         this.references = references;
         this.node = node;
@@ -117,11 +114,10 @@ public final class ImagePuller {
         return pod.getStatus() != null
                 && ContainerStatuses.all(pod.getStatus()).stream()
                         .filter(status -> !ContainerStatuses.runtimeId(status).isEmpty())
-                        .anyMatch(
-                                status ->
-                                        ImageGrants.isNamed(image, status.getImageID())
-                                                || ImageGrants.isNamed(image, status.getImage())
-                                                || mounts(status, wanted));
+                        .anyMatch(status ->
+                                ImageGrants.isNamed(image, status.getImageID())
+                                        || ImageGrants.isNamed(image, status.getImage())
+                                        || mounts(status, wanted));
     }
 
     private static boolean mounts(ContainerStatus status, PodImages.Request wanted) {
@@ -222,12 +218,11 @@ public final class ImagePuller {
 
     private Cri.Image pull(Cri.PullImageRequest request) throws InterruptedException {
         return runtime.findImage(runtime.pullImage(request))
-                .orElseThrow(
-                        () ->
-                                new CriException(
-                                        CriException.Kind.NOT_FOUND,
-                                        "NotFound",
-                                        "the image was removed after its pull"));
+                .orElseThrow(() ->
+                        new CriException(
+                                CriException.Kind.NOT_FOUND,
+                                "NotFound",
+                                "the image was removed after its pull"));
     }
 
     /** At least one, in the order in which they are tried. */
@@ -248,10 +243,8 @@ public final class ImagePuller {
                                         pod,
                                         "FailedToRetrieveImagePullCredentials",
                                         "Unable to use " + failure))
-                .forEach(
-                        auth ->
-                                credentials.add(
-                                        new Credential(Optional.of(auth), Optional.empty())));
+                .forEach(auth ->
+                        credentials.add(new Credential(Optional.of(auth), Optional.empty())));
         return credentials.isEmpty() ? List.of(Credential.ANONYMOUS) : credentials;
     }
 

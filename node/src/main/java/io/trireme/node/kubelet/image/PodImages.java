@@ -91,14 +91,11 @@ public final class PodImages {
         }
         if (pull.image.isEmpty() && !"Always".equals(request.pullPolicy())) {
             pull.image = puller.findUsable(pod, request);
-            pull.image.ifPresent(
-                    _ ->
-                            events.normal(
-                                    pod,
-                                    "Pulled",
-                                    "Container image \""
-                                            + image
-                                            + "\" already present on machine"));
+            pull.image.ifPresent(_ ->
+                    events.normal(
+                            pod,
+                            "Pulled",
+                            "Container image \"" + image + "\" already present on machine"));
         }
         if (pull.image.isPresent()) {
             return new ImageOutcome.Ready(pull.image.get());

@@ -69,10 +69,8 @@ public final class LogRotator implements AutoCloseable {
     private void rotateAll() throws InterruptedException {
         var running =
                 runtime.containers(Map.of()).stream()
-                        .filter(
-                                container ->
-                                        container.getState()
-                                                == Cri.ContainerState.CONTAINER_RUNNING)
+                        .filter(container ->
+                                container.getState() == Cri.ContainerState.CONTAINER_RUNNING)
                         .map(Cri.Container::getId)
                         .collect(Collectors.toSet());
         logPaths.keySet().retainAll(running);

@@ -52,12 +52,10 @@ public record AdmissionPlan(Node node, Amounts allocatable, List<Pod> others) {
             return List.of();
         }
         victims.sort(
-                Comparator.comparingInt(
-                                (Pod other) ->
-                                        QOS_CLASSES.indexOf(
-                                                requireNonNullElse(
-                                                        other.getStatus().getQosClass(),
-                                                        "Burstable")))
+                Comparator.comparingInt((Pod other) ->
+                                QOS_CLASSES.indexOf(
+                                        requireNonNullElse(
+                                                other.getStatus().getQosClass(), "Burstable")))
                         .thenComparingInt(PodPriority::of)
                         .reversed());
         for (Pod spared : List.copyOf(victims)) {
@@ -103,15 +101,13 @@ public record AdmissionPlan(Node node, Amounts allocatable, List<Pod> others) {
     public static boolean isResized(Pod pod, PodStatus status) {
         return isResizedAtPodLevel(pod, status)
                 || PodContainer.of(pod).stream()
-                        .anyMatch(
-                                container ->
-                                        findGiven(status, container)
-                                                .filter(
-                                                        given ->
-                                                                !given.equals(
-                                                                        ResourceLimits.requirements(
-                                                                                container.spec())))
-                                                .isPresent());
+                        .anyMatch(container ->
+                                findGiven(status, container)
+                                        .filter(given ->
+                                                !given.equals(
+                                                        ResourceLimits.requirements(
+                                                                container.spec())))
+                                        .isPresent());
     }
 
     private static boolean isResizedAtPodLevel(Pod pod, PodStatus status) {
@@ -123,22 +119,20 @@ public record AdmissionPlan(Node node, Amounts allocatable, List<Pod> others) {
     private static Optional<ResourceRequirements> findGiven(
             PodStatus status, PodContainer container) {
         return ContainerStatuses.find(status, container.name())
-                .filter(
-                        given ->
-                                container.isLongRunning()
-                                        || (given.getState() != null
-                                                && given.getState().getRunning() != null))
+                .filter(given ->
+                        container.isLongRunning()
+                                || (given.getState() != null
+                                        && given.getState().getRunning() != null))
                 .map(ContainerStatus::getResources);
     }
 
     private static Optional<Problem> findWrongOs(Pod pod) {
         return Optional.ofNullable(pod.getSpec().getOs())
                 .filter(os -> !os.getName().equals("linux"))
-                .map(
-                        _ ->
-                                new Problem(
-                                        "PodOSNotSupported",
-                                        "Failed to admit pod as the OS field doesn't match node OS"));
+                .map(_ ->
+                        new Problem(
+                                "PodOSNotSupported",
+                                "Failed to admit pod as the OS field doesn't match node OS"));
     }
 
     private Optional<Problem> findShortage(Pod pod) {

@@ -17,13 +17,12 @@ public record HostPort(String protocol, String address, int port, int containerP
                 .filter(PodContainer::isLongRunning)
                 .flatMap(container -> container.spec().getPorts().stream())
                 .filter(port -> requireNonNullElse(port.getHostPort(), 0) > 0)
-                .map(
-                        port ->
-                                new HostPort(
-                                        requireNonNullElse(port.getProtocol(), "TCP"),
-                                        requireNonNullElse(port.getHostIP(), ""),
-                                        port.getHostPort(),
-                                        port.getContainerPort()))
+                .map(port ->
+                        new HostPort(
+                                requireNonNullElse(port.getProtocol(), "TCP"),
+                                requireNonNullElse(port.getHostIP(), ""),
+                                port.getHostPort(),
+                                port.getContainerPort()))
                 .toList();
     }
 

@@ -46,13 +46,11 @@ public record HugePages(List<String> resources) {
     /** A size without a limit gets zero. The kernel writes {@code 2Mi} as {@code 2MB}. */
     private List<Cri.HugepageLimit> limits(Amounts amounts) {
         return resources.stream()
-                .map(
-                        name ->
-                                Cri.HugepageLimit.newBuilder()
-                                        .setPageSize(
-                                                name.substring(PREFIX.length()).replace('i', 'B'))
-                                        .setLimit(amounts.amount(name))
-                                        .build())
+                .map(name ->
+                        Cri.HugepageLimit.newBuilder()
+                                .setPageSize(name.substring(PREFIX.length()).replace('i', 'B'))
+                                .setLimit(amounts.amount(name))
+                                .build())
                 .toList();
     }
 }

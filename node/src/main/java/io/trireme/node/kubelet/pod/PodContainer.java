@@ -109,10 +109,9 @@ public record PodContainer(Container spec, Role role, Optional<String> target) {
     /** The action of the first rule that matches. */
     private Optional<String> findAction(int exitCode) {
         return spec.getRestartPolicyRules().stream()
-                .filter(
-                        rule ->
-                                rule.getExitCodes().getValues().contains(exitCode)
-                                        == "In".equals(rule.getExitCodes().getOperator()))
+                .filter(rule ->
+                        rule.getExitCodes().getValues().contains(exitCode)
+                                == "In".equals(rule.getExitCodes().getOperator()))
                 .map(ContainerRestartRule::getAction)
                 .findFirst();
     }

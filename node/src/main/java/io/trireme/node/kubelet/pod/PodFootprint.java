@@ -78,13 +78,12 @@ public final class PodFootprint {
         spec.setTopologySpreadConstraints(List.of());
         spec.setHostAliases(List.of());
         containers(spec)
-                .forEach(
-                        container -> {
-                            container.setCommand(List.of());
-                            container.setArgs(List.of());
-                            container.setEnv(List.of());
-                            container.setEnvFrom(List.of());
-                        });
+                .forEach(container -> {
+                    container.setCommand(List.of());
+                    container.setArgs(List.of());
+                    container.setEnv(List.of());
+                    container.setEnvFrom(List.of());
+                });
     }
 
     private static Stream<Container> containers(PodSpec spec) {

@@ -72,17 +72,15 @@ public final class PodPlan {
     private boolean killSuperseded() {
         for (var container : situation.containers()) {
             runtime.findLatest(container.name())
-                    .filter(
-                            instance ->
-                                    instance.alive() && situation.isSuperseded(container, instance))
-                    .flatMap(
-                            instance ->
-                                    stop(
-                                            container,
-                                            instance,
-                                            "is killed to restart all containers",
-                                            true,
-                                            Duration.ZERO))
+                    .filter(instance ->
+                            instance.alive() && situation.isSuperseded(container, instance))
+                    .flatMap(instance ->
+                            stop(
+                                    container,
+                                    instance,
+                                    "is killed to restart all containers",
+                                    true,
+                                    Duration.ZERO))
                     .ifPresent(actions::add);
         }
         return !actions.isEmpty();
@@ -201,13 +199,9 @@ public final class PodPlan {
     private boolean anyExistsIn(SandboxInstance sandbox, List<PodContainer> containers) {
         return containers.stream()
                 .filter(container -> container.role() != PodContainer.Role.EPHEMERAL)
-                .flatMap(
-                        container ->
-                                runtime.instances(container.name()).stream()
-                                        .filter(
-                                                instance ->
-                                                        !situation.isSuperseded(
-                                                                container, instance)))
+                .flatMap(container ->
+                        runtime.instances(container.name()).stream()
+                                .filter(instance -> !situation.isSuperseded(container, instance)))
                 .anyMatch(instance -> instance.sandboxId().equals(sandbox.id()));
     }
 
@@ -283,10 +277,9 @@ public final class PodPlan {
     public static Duration gracePeriod(Pod pod) {
         return seconds(
                 Optional.ofNullable(pod.getMetadata().getDeletionGracePeriodSeconds())
-                        .or(
-                                () ->
-                                        Optional.ofNullable(
-                                                pod.getSpec().getTerminationGracePeriodSeconds()))
+                        .or(() ->
+                                Optional.ofNullable(
+                                        pod.getSpec().getTerminationGracePeriodSeconds()))
                         .orElse(30L));
     }
 

@@ -50,11 +50,10 @@ public record PodStatusPlan(List<String> nodeAddresses, String runtimeName) {
         situation
                 .progress()
                 .failure()
-                .ifPresent(
-                        failure -> {
-                            status.setReason(failure.reason());
-                            status.setMessage(failure.message());
-                        });
+                .ifPresent(failure -> {
+                    status.setReason(failure.reason());
+                    status.setMessage(failure.message());
+                });
         status.setHostIP(nodeAddresses.getFirst());
         status.setHostIPs(nodeAddresses.stream().map(HostIP::new).toList());
         List<String> addresses = addresses(situation, previous);
@@ -75,11 +74,8 @@ public record PodStatusPlan(List<String> nodeAddresses, String runtimeName) {
         if (situation.pod().getSpec().getResources() != null) {
             boolean resizing =
                     status.getConditions().stream()
-                            .anyMatch(
-                                    condition ->
-                                            condition
-                                                    .getType()
-                                                    .equals(PodConditions.RESIZE_IN_PROGRESS));
+                            .anyMatch(condition ->
+                                    condition.getType().equals(PodConditions.RESIZE_IN_PROGRESS));
             status.setAllocatedResources(situation.pod().getSpec().getResources().getRequests());
             status.setResources(
                     resizing ? previous.getResources() : situation.pod().getSpec().getResources());
@@ -123,16 +119,11 @@ public record PodStatusPlan(List<String> nodeAddresses, String runtimeName) {
         merged.setContainerStatuses(computed.getContainerStatuses());
         merged.setEphemeralContainerStatuses(computed.getEphemeralContainerStatuses());
         merged.getConditions()
-                .removeIf(
-                        condition ->
-                                PodConditions.OWNED.contains(condition.getType())
-                                        || computed.getConditions().stream()
-                                                .anyMatch(
-                                                        own ->
-                                                                own.getType()
-                                                                        .equals(
-                                                                                condition
-                                                                                        .getType())));
+                .removeIf(condition ->
+                        PodConditions.OWNED.contains(condition.getType())
+                                || computed.getConditions().stream()
+                                        .anyMatch(
+                                                own -> own.getType().equals(condition.getType())));
         merged.getConditions().addAll(computed.getConditions());
         return merged;
     }
@@ -155,10 +146,8 @@ public record PodStatusPlan(List<String> nodeAddresses, String runtimeName) {
         }
         boolean succeeded =
                 apps.stream()
-                        .allMatch(
-                                runs ->
-                                        !runs.isEmpty()
-                                                && runs.getFirst().status().getExitCode() == 0);
+                        .allMatch(runs ->
+                                !runs.isEmpty() && runs.getFirst().status().getExitCode() == 0);
         return succeeded && situation.progress().failure().isEmpty() ? "Succeeded" : "Failed";
     }
 
@@ -170,10 +159,9 @@ public record PodStatusPlan(List<String> nodeAddresses, String runtimeName) {
         return situation
                 .findSandbox()
                 .map(SandboxInstance::addresses)
-                .orElseGet(
-                        () ->
-                                situation.terminating()
-                                        ? previous.getPodIPs().stream().map(PodIP::getIp).toList()
-                                        : List.of());
+                .orElseGet(() ->
+                        situation.terminating()
+                                ? previous.getPodIPs().stream().map(PodIP::getIp).toList()
+                                : List.of());
     }
 }

@@ -31,10 +31,9 @@ final class RestartRounds {
             boolean triggered =
                     findExit(situation, container, latest)
                             .filter(exit -> container.restartsAllAfter(exit.status().getExitCode()))
-                            .filter(
-                                    exit ->
-                                            container.role() != PodContainer.Role.SIDECAR
-                                                    || !hadEnded(situation, exit))
+                            .filter(exit ->
+                                    container.role() != PodContainer.Role.SIDECAR
+                                            || !hadEnded(situation, exit))
                             .isPresent();
             if (triggered) {
                 return latest + 1;
@@ -48,15 +47,12 @@ final class RestartRounds {
         Function<PodContainer, Optional<Integer>> finalCode =
                 container ->
                         findExit(situation, container, sidecar.round())
-                                .filter(
-                                        exit ->
-                                                exit.status().getFinishedAt()
-                                                        <= sidecar.status().getFinishedAt())
+                                .filter(exit ->
+                                        exit.status().getFinishedAt()
+                                                <= sidecar.status().getFinishedAt())
                                 .map(exit -> exit.status().getExitCode())
-                                .filter(
-                                        code ->
-                                                !container.restartsAfter(
-                                                        code, situation.restartPolicy()));
+                                .filter(code ->
+                                        !container.restartsAfter(code, situation.restartPolicy()));
         return situation
                         .withRole(PodContainer.Role.APP)
                         .map(finalCode)

@@ -18,11 +18,9 @@ public record RuntimeFeatures(
                 !version.getRuntimeName().equals("containerd")
                         || !BEFORE_IMAGE_VOLUMES.matcher(version.getRuntimeVersion()).matches(),
                 status.getRuntimeHandlersList().stream()
-                        .anyMatch(
-                                handler ->
-                                        handler.getName().isEmpty()
-                                                && handler.getFeatures()
-                                                        .getRecursiveReadOnlyMounts()),
+                        .anyMatch(handler ->
+                                handler.getName().isEmpty()
+                                        && handler.getFeatures().getRecursiveReadOnlyMounts()),
                 status.getFeatures().getSupplementalGroupsPolicy(),
                 status.getRuntimeHandlersList().stream()
                         .anyMatch(handler -> handler.getFeatures().getUserNamespaces()));

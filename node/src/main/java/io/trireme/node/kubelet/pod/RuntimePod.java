@@ -67,11 +67,10 @@ public record RuntimePod(List<SandboxInstance> sandboxes, List<ContainerInstance
                         .setState(Cri.ContainerState.CONTAINER_EXITED);
         return ContainerStatuses.findTermination(reported, reported.getContainerID())
                 .map(exit -> status.setExitCode(exit.getExitCode()))
-                .orElseGet(
-                        () ->
-                                status.setExitCode(ContainerStatuses.EXIT_CODE_UNKNOWN)
-                                        .setReason(ContainerStatuses.REASON_UNKNOWN)
-                                        .setMessage("The container could not be located"))
+                .orElseGet(() ->
+                        status.setExitCode(ContainerStatuses.EXIT_CODE_UNKNOWN)
+                                .setReason(ContainerStatuses.REASON_UNKNOWN)
+                                .setMessage("The container could not be located"))
                 .build();
     }
 }

@@ -67,11 +67,9 @@ public record Sysctls(List<String> allowedUnsafe) {
         return Stream.ofNullable(spec.getSecurityContext())
                 .flatMap(context -> context.getSysctls().stream())
                 .flatMap(sysctl -> findReason(spec, dotted(sysctl.getName())).stream())
-                .map(
-                        reason ->
-                                new Problem(
-                                        "SysctlForbidden",
-                                        "Pod was rejected: forbidden sysctl: " + reason))
+                .map(reason ->
+                        new Problem(
+                                "SysctlForbidden", "Pod was rejected: forbidden sysctl: " + reason))
                 .findFirst();
     }
 

@@ -107,10 +107,8 @@ public record Termination(Problem why, Duration gracePeriodMax, boolean disrupti
         condition.setObservedGeneration(status.getObservedGeneration());
         condition.setLastTransitionTime(
                 previous.getConditions().stream()
-                        .filter(
-                                old ->
-                                        CONDITION.equals(old.getType())
-                                                && "True".equals(old.getStatus()))
+                        .filter(old ->
+                                CONDITION.equals(old.getType()) && "True".equals(old.getStatus()))
                         .map(PodCondition::getLastTransitionTime)
                         .filter(Objects::nonNull)
                         .findFirst()

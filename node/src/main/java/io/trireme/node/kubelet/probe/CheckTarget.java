@@ -21,10 +21,8 @@ public record CheckTarget(Container spec, String containerId, String podAddress)
                 .filter(named -> port.getStrVal().equals(named.getName()))
                 .map(ContainerPort::getContainerPort)
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new IllegalArgumentException(
-                                        "port " + port.getStrVal() + " not found"));
+                .orElseThrow(() ->
+                        new IllegalArgumentException("port " + port.getStrVal() + " not found"));
     }
 
     /**

@@ -134,10 +134,8 @@ public final class Checks {
         var variables = new HashMap<String, String>();
         container
                 .getEnv()
-                .forEach(
-                        env ->
-                                variables.put(
-                                        env.getName(), requireNonNullElse(env.getValue(), "")));
+                .forEach(env ->
+                        variables.put(env.getName(), requireNonNullElse(env.getValue(), "")));
         return VariableExpansion.expandAll(command, variables);
     }
 

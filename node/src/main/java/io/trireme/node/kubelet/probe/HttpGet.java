@@ -81,11 +81,8 @@ final class HttpGet {
         URI uri = uri(action, target);
         var headers = new DefaultHttpHeaders();
         action.getHttpHeaders()
-                .forEach(
-                        header ->
-                                headers.add(
-                                        header.getName(),
-                                        requireNonNullElse(header.getValue(), "")));
+                .forEach(header ->
+                        headers.add(header.getName(), requireNonNullElse(header.getValue(), "")));
         Map.of("User-Agent", userAgent, "Accept", "*/*").entrySet().stream()
                 .filter(standard -> !headers.contains(standard.getKey()))
                 .forEach(standard -> headers.set(standard.getKey(), standard.getValue()));

@@ -68,19 +68,14 @@ public final class ProbeMetrics implements MetricSource {
     @Override
     public synchronized void print(PrometheusText text) {
         text.head(DURATION, "Duration of probes in seconds.", "histogram");
-        series.forEach(
-                (key, one) ->
-                        text.histogram(
-                                DURATION,
-                                DURATION_LABELS,
-                                List.of(
-                                        key.container(),
-                                        key.namespace(),
-                                        key.pod(),
-                                        key.kind().title()),
-                                BOUNDS,
-                                one.buckets,
-                                one.seconds));
+        series.forEach((key, one) ->
+                text.histogram(
+                        DURATION,
+                        DURATION_LABELS,
+                        List.of(key.container(), key.namespace(), key.pod(), key.kind().title()),
+                        BOUNDS,
+                        one.buckets,
+                        one.seconds));
         text.head(TOTAL, "Probes of a container, by result.", "counter");
         series.forEach((key, one) -> printResults(text, key, one));
     }

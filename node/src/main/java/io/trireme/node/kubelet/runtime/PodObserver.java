@@ -77,16 +77,14 @@ public final class PodObserver {
         }
         Optional<Known> read =
                 runtime.findContainer(listed.getId())
-                        .map(
-                                status ->
-                                        new Known(
-                                                TerminationMessages.addTo(status).toBuilder()
-                                                        .clearMounts()
-                                                        .build(),
-                                                Deadline.of(
-                                                        Instant.EPOCH.plusNanos(
-                                                                status.getFinishedAt()),
-                                                        clock)));
+                        .map(status ->
+                                new Known(
+                                        TerminationMessages.addTo(status).toBuilder()
+                                                .clearMounts()
+                                                .build(),
+                                        Deadline.of(
+                                                Instant.EPOCH.plusNanos(status.getFinishedAt()),
+                                                clock)));
         read.ifPresent(fresh -> statuses.put(listed.getId(), fresh));
         return read;
     }
@@ -96,12 +94,11 @@ public final class PodObserver {
         if (known == null) {
             known =
                     runtime.findSandbox(sandboxId).map(Cri.PodSandboxStatus::getNetwork).stream()
-                            .flatMap(
-                                    network ->
-                                            Stream.concat(
-                                                    Stream.of(network.getIp()),
-                                                    network.getAdditionalIpsList().stream()
-                                                            .map(Cri.PodIP::getIp)))
+                            .flatMap(network ->
+                                    Stream.concat(
+                                            Stream.of(network.getIp()),
+                                            network.getAdditionalIpsList().stream()
+                                                    .map(Cri.PodIP::getIp)))
                             .filter(ip -> !ip.isEmpty())
                             .toList();
             addresses.put(sandboxId, known);

@@ -33,14 +33,10 @@ public record RuntimeHealth(
             Cri.RuntimeStatus status, String type, String text) {
         return status.getConditionsList().stream()
                 .filter(condition -> condition.getType().equals(type) && !condition.getStatus())
-                .map(
-                        condition ->
-                                "%s: %s=false reason:%s message:%s"
-                                        .formatted(
-                                                text,
-                                                type,
-                                                condition.getReason(),
-                                                condition.getMessage()))
+                .map(condition ->
+                        "%s: %s=false reason:%s message:%s"
+                                .formatted(
+                                        text, type, condition.getReason(), condition.getMessage()))
                 .findFirst();
     }
 

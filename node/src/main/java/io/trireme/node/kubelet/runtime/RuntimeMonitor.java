@@ -189,13 +189,12 @@ public final class RuntimeMonitor implements AutoCloseable {
             Duration pause = RELIST_PERIOD;
             try {
                 followingEvents = true;
-                runtime.followEvents(
-                        event -> {
-                            String uid = event.getPodSandboxStatus().getMetadata().getUid();
-                            if (!uid.isEmpty()) {
-                                podChanged.accept(uid);
-                            }
-                        });
+                runtime.followEvents(event -> {
+                    String uid = event.getPodSandboxStatus().getMetadata().getUid();
+                    if (!uid.isEmpty()) {
+                        podChanged.accept(uid);
+                    }
+                });
             } catch (CriException e) {
                 log.atDebug()
                         .addKeyValue("reason", e.getMessage())

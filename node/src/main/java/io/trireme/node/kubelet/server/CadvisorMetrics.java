@@ -152,13 +152,10 @@ final class CadvisorMetrics implements MetricSource {
 
     @Override
     public void print(PrometheusText text) {
-        families.forEach(
-                (name, samples) -> {
-                    boolean counter =
-                            name.endsWith("_total") && !name.equals("container_fs_inodes_total");
-                    text.head(name, "", counter ? "counter" : "gauge");
-                    samples.forEach(
-                            one -> text.sample(name, one.labels(), one.values(), one.value()));
-                });
+        families.forEach((name, samples) -> {
+            boolean counter = name.endsWith("_total") && !name.equals("container_fs_inodes_total");
+            text.head(name, "", counter ? "counter" : "gauge");
+            samples.forEach(one -> text.sample(name, one.labels(), one.values(), one.value()));
+        });
     }
 }

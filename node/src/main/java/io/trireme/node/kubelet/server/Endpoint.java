@@ -33,10 +33,8 @@ enum Endpoint {
     /** Paths are not normalized: the first segment decides both permission and handler. */
     static Endpoint of(String path) {
         return Arrays.stream(values())
-                .filter(
-                        one ->
-                                path.equals("/" + one.segment)
-                                        || path.startsWith("/" + one.segment + "/"))
+                .filter(one ->
+                        path.equals("/" + one.segment) || path.startsWith("/" + one.segment + "/"))
                 .findFirst()
                 .orElse(OTHER);
     }

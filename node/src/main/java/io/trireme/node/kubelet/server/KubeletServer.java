@@ -72,11 +72,8 @@ public final class KubeletServer implements AutoCloseable {
                         node.eventLoops(),
                         // Servers and nodes have a certificate of the cluster's CA; pods have
                         // tokens.
-                        Optional.of(
-                                client ->
-                                        certificates
-                                                .find(client, node.clock().instant())
-                                                .isPresent()));
+                        Optional.of(client ->
+                                certificates.find(client, node.clock().instant()).isPresent()));
         return new KubeletServer(
                 HttpServer.open(
                         listener, handler, new PlainTextFailures(), node.clock(), node.metrics()));

@@ -32,11 +32,8 @@ record LogsEndpoint(RunningPods pods, ContainerRuntime runtime, InstantSource cl
         String id = PodContainers.requireWithLog(pod, parameters.getLast(), query.previous());
         var container =
                 runtime.findContainer(id)
-                        .orElseThrow(
-                                () ->
-                                        Rejections.of(
-                                                400,
-                                                "unable to retrieve container logs for " + id));
+                        .orElseThrow(() ->
+                                Rejections.of(400, "unable to retrieve container logs for " + id));
         var log = Path.of(container.getLogPath());
         return new ApiReply.Streaming(
                 200,

@@ -19,9 +19,8 @@ final class PodContainers {
     /** For exec and attach. */
     static String requireRunning(Pod pod, String name) {
         return findStatus(pod, name)
-                .filter(
-                        status ->
-                                status.getState() != null && status.getState().getRunning() != null)
+                .filter(status ->
+                        status.getState() != null && status.getState().getRunning() != null)
                 .flatMap(status -> findId(status.getContainerID()))
                 .orElseThrow(() -> Rejections.of(500, "container not found (\"" + name + "\")"));
     }
@@ -85,12 +84,11 @@ final class PodContainers {
 
     private static Optional<ContainerStatus> findStatus(Pod pod, String name) {
         return Stream.ofNullable(pod.getStatus())
-                .flatMap(
-                        status ->
-                                Stream.of(
-                                        status.getContainerStatuses(),
-                                        status.getInitContainerStatuses(),
-                                        status.getEphemeralContainerStatuses()))
+                .flatMap(status ->
+                        Stream.of(
+                                status.getContainerStatuses(),
+                                status.getInitContainerStatuses(),
+                                status.getEphemeralContainerStatuses()))
                 .flatMap(PodContainers::stream)
                 .filter(status -> name.equals(status.getName()))
                 .findFirst();

@@ -104,13 +104,12 @@ final class RuntimeConnection implements AutoCloseable {
                                 + " HTTP/1.1\r\nHost: "
                                 + url.getRawAuthority()
                                 + "\r\n");
-        headers.forEach(
-                (name, value) -> {
-                    if (HANDSHAKE_HEADER.matcher(name).matches()
-                            && value.chars().allMatch(c -> c >= ' ' && c <= '~')) {
-                        head.append(name).append(": ").append(value).append("\r\n");
-                    }
-                });
+        headers.forEach((name, value) -> {
+            if (HANDSHAKE_HEADER.matcher(name).matches()
+                    && value.chars().allMatch(c -> c >= ' ' && c <= '~')) {
+                head.append(name).append(": ").append(value).append("\r\n");
+            }
+        });
         return head.append("\r\n").toString();
     }
 

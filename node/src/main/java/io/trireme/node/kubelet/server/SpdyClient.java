@@ -58,12 +58,11 @@ final class SpdyClient {
      * @param types the value of the {@code streamType} header by stream id, which must be odd
      */
     void createStreams(SortedMap<Integer, String> types) throws IOException {
-        types.forEach(
-                (id, type) -> {
-                    var open = new DefaultSpdySynStreamFrame(id, 0, (byte) 0);
-                    open.headers().set("streamtype", type);
-                    send(open);
-                });
+        types.forEach((id, type) -> {
+            var open = new DefaultSpdySynStreamFrame(id, 0, (byte) 0);
+            open.headers().set("streamtype", type);
+            send(open);
+        });
         var pending = new HashSet<>(types.keySet());
         while (!pending.isEmpty()) {
             var frame = nextFrame().orElseThrow(() -> new EOFException("it closed the connection"));

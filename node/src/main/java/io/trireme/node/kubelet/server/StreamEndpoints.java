@@ -62,13 +62,12 @@ record StreamEndpoints(RunningPods pods, ContainerRuntime runtime) {
         var pod = requirePod(request, parameters);
         String sandboxId =
                 pods.findSandboxId(pod.getMetadata().getUid())
-                        .orElseThrow(
-                                () ->
-                                        Rejections.of(
-                                                500,
-                                                "pod \""
-                                                        + pod.getMetadata().getName()
-                                                        + "\" has no running sandbox"));
+                        .orElseThrow(() ->
+                                Rejections.of(
+                                        500,
+                                        "pod \""
+                                                + pod.getMetadata().getName()
+                                                + "\" has no running sandbox"));
         var forward = Cri.PortForwardRequest.newBuilder().setPodSandboxId(sandboxId);
         if (offers(request, TUNNELLED_PORT_FORWARD)) {
             var accepted = WebSocketConnection.accept(request, TUNNELLED_PORT_FORWARD);
@@ -118,10 +117,9 @@ record StreamEndpoints(RunningPods pods, ContainerRuntime runtime) {
             throw Rejections.of(400, "Upgrade request required");
         }
         return pods.findPod(parameters.get(0), parameters.get(1))
-                .filter(
-                        pod ->
-                                parameters.size() == 2
-                                        || parameters.get(2).equals(pod.getMetadata().getUid()))
+                .filter(pod ->
+                        parameters.size() == 2
+                                || parameters.get(2).equals(pod.getMetadata().getUid()))
                 .orElseThrow(() -> Rejections.of(404, "pod does not exist"));
     }
 

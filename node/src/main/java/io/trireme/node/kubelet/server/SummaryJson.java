@@ -38,19 +38,17 @@ final class SummaryJson {
         node.network().ifPresent(network -> network(json, network));
         node.fs().ifPresent(fs -> fs(json.putObject("fs"), fs));
         node.imageFs()
-                .ifPresent(
-                        fs -> {
-                            var runtime = json.putObject("runtime");
-                            fs(runtime.putObject("imageFs"), fs);
-                            fs(runtime.putObject("containerFs"), fs);
-                        });
+                .ifPresent(fs -> {
+                    var runtime = json.putObject("runtime");
+                    fs(runtime.putObject("imageFs"), fs);
+                    fs(runtime.putObject("containerFs"), fs);
+                });
         node.rlimit()
-                .ifPresent(
-                        rlimit ->
-                                json.putObject("rlimit")
-                                        .put("time", time(rlimit.time()))
-                                        .put("maxpid", rlimit.maxPid())
-                                        .put("curproc", rlimit.runningProcesses()));
+                .ifPresent(rlimit ->
+                        json.putObject("rlimit")
+                                .put("time", time(rlimit.time()))
+                                .put("maxpid", rlimit.maxPid())
+                                .put("curproc", rlimit.runningProcesses()));
     }
 
     private static void pod(ObjectNode json, PodStats pod) {
@@ -69,11 +67,10 @@ final class SummaryJson {
             fs(entry, volume.fs());
             entry.put("name", volume.name());
             volume.claimName()
-                    .ifPresent(
-                            claim ->
-                                    entry.putObject("pvcRef")
-                                            .put("name", claim)
-                                            .put("namespace", pod.namespace()));
+                    .ifPresent(claim ->
+                            entry.putObject("pvcRef")
+                                    .put("name", claim)
+                                    .put("namespace", pod.namespace()));
         }
         pod.ephemeralStorage().ifPresent(fs -> fs(json.putObject("ephemeral-storage"), fs));
         pod.processCount()

@@ -34,14 +34,13 @@ final class Upload {
                         Thread.ofVirtual()
                                 .name("kubelet-stream-upload")
                                 .start(() -> run(runtime, copy)));
-        client.onClose(
-                () -> {
-                    // The last bytes of a client that has left still belong to the container.
-                    if (client.isClientGone()) {
-                        upload.awaitEnd();
-                    }
-                    runtime.close();
-                });
+        client.onClose(() -> {
+            // The last bytes of a client that has left still belong to the container.
+            if (client.isClientGone()) {
+                upload.awaitEnd();
+            }
+            runtime.close();
+        });
         return upload;
     }
 

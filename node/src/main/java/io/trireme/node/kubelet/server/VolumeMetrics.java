@@ -32,12 +32,11 @@ record VolumeMetrics(NodeStatistics statistics) implements MetricSource {
             ToLongFunction<FsStats> value) {
         String name = "kubelet_volume_stats_" + suffix;
         text.head(name, "", "gauge");
-        claims.forEach(
-                (claim, fs) ->
-                        text.sample(
-                                name,
-                                LABELS,
-                                List.of(claim.namespace(), claim.name()),
-                                (double) value.applyAsLong(fs)));
+        claims.forEach((claim, fs) ->
+                text.sample(
+                        name,
+                        LABELS,
+                        List.of(claim.namespace(), claim.name()),
+                        (double) value.applyAsLong(fs)));
     }
 }

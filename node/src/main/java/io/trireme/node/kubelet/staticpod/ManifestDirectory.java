@@ -60,12 +60,11 @@ public final class ManifestDirectory {
                 found.put(file, "an earlier file also defines the pod " + ObjectKey.of(pod.get()));
             }
         }
-        found.forEach(
-                (file, problem) -> {
-                    if (!problem.equals(problems.get(file))) {
-                        logIgnored(file, problem);
-                    }
-                });
+        found.forEach((file, problem) -> {
+            if (!problem.equals(problems.get(file))) {
+                logIgnored(file, problem);
+            }
+        });
         problems = found;
         return List.copyOf(pods.values());
     }
@@ -75,10 +74,9 @@ public final class ManifestDirectory {
             return List.of(directory);
         }
         try (var entries = Files.list(directory)) {
-            return entries.filter(
-                            file ->
-                                    !file.getFileName().toString().startsWith(".")
-                                            && Files.isRegularFile(file))
+            return entries.filter(file ->
+                            !file.getFileName().toString().startsWith(".")
+                                    && Files.isRegularFile(file))
                     .sorted()
                     .toList();
         } catch (NoSuchFileException _) {

@@ -104,11 +104,8 @@ record StaticPodManifest(Pod pod, List<String> warnings) {
         rules.prepareForCreate(object);
         var errors = new ArrayList<>(rules.validateCreate(object));
         Names.dns1123Label(metadata.path("namespace").asString())
-                .forEach(
-                        fault ->
-                                errors.add(
-                                        FieldError.invalid(
-                                                "metadata.namespace", namespace, fault)));
+                .forEach(fault ->
+                        errors.add(FieldError.invalid("metadata.namespace", namespace, fault)));
         if (!errors.isEmpty()) {
             throw new IllegalArgumentException(
                     errors.stream()
@@ -140,11 +137,10 @@ record StaticPodManifest(Pod pod, List<String> warnings) {
                         .remove(List.of("nodeSelector", "affinity", "topologySpreadConstraints"));
         for (String field : REFERENCES) {
             if (fields.findValues(field).stream()
-                    .anyMatch(
-                            value ->
-                                    value.isObject()
-                                            || !value.isEmpty()
-                                            || (value.isString() && !value.asString().isEmpty()))) {
+                    .anyMatch(value ->
+                            value.isObject()
+                                    || !value.isEmpty()
+                                    || (value.isString() && !value.asString().isEmpty()))) {
                 throw new IllegalArgumentException(
                         "static pods may not reference API objects, but the spec has " + field);
             }

@@ -79,14 +79,13 @@ record CgroupV1Reader(Path mount, BlockDevices devices) implements CgroupReader 
         var bytes = byDevice(file(cgroup, "blkio.throttle.io_service_bytes_recursive"));
         return calls.keySet().stream()
                 .filter(bytes::containsKey)
-                .map(
-                        device ->
-                                new CgroupDetails.DeviceIo(
-                                        devices.name(device),
-                                        calls.get(device).getOrDefault("Read", 0L),
-                                        calls.get(device).getOrDefault("Write", 0L),
-                                        bytes.get(device).getOrDefault("Read", 0L),
-                                        bytes.get(device).getOrDefault("Write", 0L)))
+                .map(device ->
+                        new CgroupDetails.DeviceIo(
+                                devices.name(device),
+                                calls.get(device).getOrDefault("Read", 0L),
+                                calls.get(device).getOrDefault("Write", 0L),
+                                bytes.get(device).getOrDefault("Read", 0L),
+                                bytes.get(device).getOrDefault("Write", 0L)))
                 .toList();
     }
 
@@ -97,10 +96,9 @@ record CgroupV1Reader(Path mount, BlockDevices devices) implements CgroupReader 
                 .flatMap(found -> found.text().lines())
                 .map(KernelFile::words)
                 .filter(words -> words.length == 3)
-                .forEach(
-                        words ->
-                                byDevice.computeIfAbsent(words[0], _ -> new TreeMap<>())
-                                        .put(words[1], KernelFile.number(words[2]).orElse(0)));
+                .forEach(words ->
+                        byDevice.computeIfAbsent(words[0], _ -> new TreeMap<>())
+                                .put(words[1], KernelFile.number(words[2]).orElse(0)));
         return byDevice;
     }
 }

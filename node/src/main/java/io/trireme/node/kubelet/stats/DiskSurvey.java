@@ -33,11 +33,9 @@ final class DiskSurvey {
     Optional<FsStats> findRootfs(Cri.ContainerStats container) {
         var layer = container.getWritableLayer();
         return imageFs.filter(_ -> container.hasWritableLayer())
-                .map(
-                        fs ->
-                                fs.withUsage(
-                                        layer.getUsedBytes().getValue(),
-                                        layer.getInodesUsed().getValue()));
+                .map(fs ->
+                        fs.withUsage(
+                                layer.getUsedBytes().getValue(), layer.getInodesUsed().getValue()));
     }
 
     Optional<FsStats> findLogs(Pod pod, String container) {
@@ -62,11 +60,10 @@ final class DiskSurvey {
         pod.getSpec().getVolumes().stream()
                 .filter(DiskSurvey::isOnNodeDisk)
                 .forEach(volume -> findUsage(pod, volume).ifPresent(parts::add));
-        return nodeFs.map(
-                fs ->
-                        fs.withUsage(
-                                parts.stream().mapToLong(FsStats::usedBytes).sum(),
-                                parts.stream().mapToLong(FsStats::inodesUsed).sum()));
+        return nodeFs.map(fs ->
+                fs.withUsage(
+                        parts.stream().mapToLong(FsStats::usedBytes).sum(),
+                        parts.stream().mapToLong(FsStats::inodesUsed).sum()));
     }
 
     /** Drops the measurements of directories that no pod has any more. */

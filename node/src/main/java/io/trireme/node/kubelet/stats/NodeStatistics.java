@@ -165,16 +165,15 @@ public final class NodeStatistics implements AutoCloseable {
             Optional<NetworkStats> network,
             Optional<FsStats> fs) {
         return findUsage(cgroup)
-                .map(
-                        usage ->
-                                new CgroupSample(
-                                        "/" + cgroup.orElseThrow(),
-                                        owner,
-                                        startTime,
-                                        usage,
-                                        cgroups.details(cgroup.orElseThrow()),
-                                        network,
-                                        fs));
+                .map(usage ->
+                        new CgroupSample(
+                                "/" + cgroup.orElseThrow(),
+                                owner,
+                                startTime,
+                                usage,
+                                cgroups.details(cgroup.orElseThrow()),
+                                network,
+                                fs));
     }
 
     /** The pods that have started and are not terminated. */
@@ -221,15 +220,14 @@ public final class NodeStatistics implements AutoCloseable {
         Optional<ContainerStats> allPods =
                 findUsage(cgroups.findExisting(CgroupPaths.ofAllPods()))
                         .map(pods -> pods.withLimit(pods.limitBytes().orElse(capacity)))
-                        .map(
-                                pods ->
-                                        new ContainerStats(
-                                                NodeStats.PODS,
-                                                boot,
-                                                Optional.of(rates.add(NodeStats.PODS, pods)),
-                                                Optional.of(pods.memory()),
-                                                Optional.empty(),
-                                                Optional.empty()));
+                        .map(pods ->
+                                new ContainerStats(
+                                        NodeStats.PODS,
+                                        boot,
+                                        Optional.of(rates.add(NodeStats.PODS, pods)),
+                                        Optional.of(pods.memory()),
+                                        Optional.empty(),
+                                        Optional.empty()));
         return new NodeStats(
                 sources.nodeName(),
                 boot,

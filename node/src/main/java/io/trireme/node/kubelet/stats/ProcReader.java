@@ -72,12 +72,11 @@ record ProcReader(Path proc) {
         return KernelFile.find(proc.resolve("loadavg"))
                 .map(file -> file.text().split("[ /]", -1))
                 .filter(words -> words.length > 4 && pidMax.isPresent())
-                .map(
-                        words ->
-                                new RlimitStats(
-                                        now,
-                                        Math.min(pidMax.getAsLong(), threadsMax),
-                                        KernelFile.number(words[4]).orElse(0)));
+                .map(words ->
+                        new RlimitStats(
+                                now,
+                                Math.min(pidMax.getAsLong(), threadsMax),
+                                KernelFile.number(words[4]).orElse(0)));
     }
 
     /**
@@ -87,14 +86,13 @@ record ProcReader(Path proc) {
      */
     Optional<NetworkStats> findNetwork(String process, Instant now) {
         return KernelFile.find(proc.resolve(process).resolve("net/dev"))
-                .map(
-                        file ->
-                                new NetworkStats(
-                                        now,
-                                        file.text()
-                                                .lines()
-                                                .flatMap(line -> findInterface(line).stream())
-                                                .toList()));
+                .map(file ->
+                        new NetworkStats(
+                                now,
+                                file.text()
+                                        .lines()
+                                        .flatMap(line -> findInterface(line).stream())
+                                        .toList()));
     }
 
     private static Optional<NetworkStats.Interface> findInterface(String line) {

@@ -63,18 +63,17 @@ final class RuntimeSurvey {
     Optional<CgroupUsage> findUsage(String containerId) throws InterruptedException {
         return find(containerId)
                 .filter(stats -> stats.hasCpu() && stats.hasMemory())
-                .map(
-                        stats ->
-                                new CgroupUsage(
-                                        Instant.EPOCH.plusNanos(stats.getCpu().getTimestamp()),
-                                        stats.getCpu().getUsageCoreNanoSeconds().getValue(),
-                                        stats.getMemory().getUsageBytes().getValue(),
-                                        stats.getMemory().getWorkingSetBytes().getValue(),
-                                        stats.getMemory().getRssBytes().getValue(),
-                                        0,
-                                        stats.getMemory().getPageFaults().getValue(),
-                                        stats.getMemory().getMajorPageFaults().getValue(),
-                                        OptionalLong.empty()));
+                .map(stats ->
+                        new CgroupUsage(
+                                Instant.EPOCH.plusNanos(stats.getCpu().getTimestamp()),
+                                stats.getCpu().getUsageCoreNanoSeconds().getValue(),
+                                stats.getMemory().getUsageBytes().getValue(),
+                                stats.getMemory().getWorkingSetBytes().getValue(),
+                                stats.getMemory().getRssBytes().getValue(),
+                                0,
+                                stats.getMemory().getPageFaults().getValue(),
+                                stats.getMemory().getMajorPageFaults().getValue(),
+                                OptionalLong.empty()));
     }
 
     private void fail(CriException e) {

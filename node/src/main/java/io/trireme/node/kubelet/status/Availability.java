@@ -45,11 +45,8 @@ enum Availability {
         boolean tolerant = !reported && NodeStatusPlan.isReady(stored);
         List<String> causes =
                 parts.stream()
-                        .filter(
-                                part ->
-                                        tolerant
-                                                ? part.state() == State.FAILED
-                                                : part.lastAttemptFailed())
+                        .filter(part ->
+                                tolerant ? part.state() == State.FAILED : part.lastAttemptFailed())
                         .map(Health::cause)
                         .toList();
         boolean recovered =

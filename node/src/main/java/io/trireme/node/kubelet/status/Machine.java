@@ -80,18 +80,17 @@ public record Machine(Map<String, Quantity> capacity, NodeSystemInfo info) {
     public Map<String, Quantity> capacityLess(Amounts withheld) {
         var rest = new TreeMap<>(capacity);
         withheld.byName()
-                .forEach(
-                        (name, amount) -> {
-                            long left = Math.max(0, Amounts.of(capacity).amount(name) - amount);
-                            if (amount > 0) {
-                                rest.put(
-                                        name,
-                                        quantity(
-                                                name.equals(Amounts.CPU)
-                                                        ? left + "m"
-                                                        : left / 1024 + "Ki"));
-                            }
-                        });
+                .forEach((name, amount) -> {
+                    long left = Math.max(0, Amounts.of(capacity).amount(name) - amount);
+                    if (amount > 0) {
+                        rest.put(
+                                name,
+                                quantity(
+                                        name.equals(Amounts.CPU)
+                                                ? left + "m"
+                                                : left / 1024 + "Ki"));
+                    }
+                });
         return Collections.unmodifiableMap(rest);
     }
 

@@ -132,11 +132,8 @@ record NodeStatusPlan(
         status.getNodeInfo()
                 .setContainerRuntimeVersion(
                         health.info()
-                                .map(
-                                        info ->
-                                                info.name()
-                                                        + "://"
-                                                        + info.version().replaceFirst("^v", ""))
+                                .map(info ->
+                                        info.name() + "://" + info.version().replaceFirst("^v", ""))
                                 .orElse("Unknown"));
         health.info().ifPresent(info -> describeRuntime(info, status));
         images.ifPresent(present -> status.setImages(largest(present)));
@@ -192,9 +189,8 @@ record NodeStatusPlan(
     /** Sets the heartbeat time of the kubelet's conditions, before a write. */
     static void stamp(NodeStatus status, String now) {
         status.getConditions().stream()
-                .filter(
-                        condition ->
-                                requireNonNullElse(condition.getReason(), "").startsWith("Kubelet"))
+                .filter(condition ->
+                        requireNonNullElse(condition.getReason(), "").startsWith("Kubelet"))
                 .forEach(condition -> condition.setLastHeartbeatTime(now));
     }
 
@@ -205,10 +201,8 @@ record NodeStatusPlan(
         var old = new HashMap<String, String>();
         before.getConditions().forEach(one -> old.put(one.getType(), one.getStatus()));
         return after.getConditions().stream()
-                .filter(
-                        one ->
-                                !Objects.equals(
-                                        one.getStatus(), old.getOrDefault(one.getType(), "False")))
+                .filter(one ->
+                        !Objects.equals(one.getStatus(), old.getOrDefault(one.getType(), "False")))
                 .filter(condition -> !condition.getType().equals("Ready"))
                 .map(condition -> condition.getReason().replaceFirst("^Kubelet", "Node"))
                 .toList();
@@ -216,10 +210,9 @@ record NodeStatusPlan(
 
     static boolean isReady(NodeStatus status) {
         return status.getConditions().stream()
-                .anyMatch(
-                        condition ->
-                                "Ready".equals(condition.getType())
-                                        && "True".equals(condition.getStatus()));
+                .anyMatch(condition ->
+                        "Ready".equals(condition.getType())
+                                && "True".equals(condition.getStatus()));
     }
 
     private static List<ContainerImage> largest(List<Cri.Image> images) {
@@ -229,16 +222,14 @@ record NodeStatusPlan(
                                 .reversed()
                                 .thenComparing(Cri.Image::getId))
                 .limit(IMAGES_MAX)
-                .map(
-                        image ->
-                                new ContainerImage(
-                                        Stream.concat(
-                                                        image.getRepoDigestsList().stream()
-                                                                .sorted(),
-                                                        image.getRepoTagsList().stream().sorted())
-                                                .limit(IMAGE_NAMES_MAX)
-                                                .toList(),
-                                        image.getSize()))
+                .map(image ->
+                        new ContainerImage(
+                                Stream.concat(
+                                                image.getRepoDigestsList().stream().sorted(),
+                                                image.getRepoTagsList().stream().sorted())
+                                        .limit(IMAGE_NAMES_MAX)
+                                        .toList(),
+                                image.getSize()))
                 .toList();
     }
 

@@ -25,11 +25,10 @@ final class Blocking {
      */
     static void run(Action action) throws IOException {
         var task =
-                new FutureTask<>(
-                        () -> {
-                            action.run();
-                            return true;
-                        });
+                new FutureTask<>(() -> {
+                    action.run();
+                    return true;
+                });
         Thread thread = start(task);
         boolean interrupted = false;
         try {

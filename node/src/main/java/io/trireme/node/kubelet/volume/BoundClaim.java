@@ -67,10 +67,9 @@ record BoundClaim(PersistentVolumeClaim claim, PersistentVolume volume) {
 
     private static boolean isOwnedBy(PersistentVolumeClaim claim, Pod pod) {
         return claim.getMetadata().getOwnerReferences().stream()
-                .anyMatch(
-                        owner ->
-                                Boolean.TRUE.equals(owner.getController())
-                                        && pod.getMetadata().getUid().equals(owner.getUid()));
+                .anyMatch(owner ->
+                        Boolean.TRUE.equals(owner.getController())
+                                && pod.getMetadata().getUid().equals(owner.getUid()));
     }
 
     String volumeName() {
@@ -97,10 +96,9 @@ record BoundClaim(PersistentVolumeClaim claim, PersistentVolume volume) {
                         Stream.concat(
                                         term.getMatchExpressions().stream(),
                                         term.getMatchFields().stream())
-                                .anyMatch(
-                                        is ->
-                                                "In".equals(is.getOperator())
-                                                        && is.getValues().equals(List.of(node)));
+                                .anyMatch(is ->
+                                        "In".equals(is.getOperator())
+                                                && is.getValues().equals(List.of(node)));
         return volume.getSpec().getLocal() != null
                 || findAffinity().filter(terms -> terms.stream().allMatch(namesNode)).isPresent();
     }

@@ -35,11 +35,8 @@ final class CsiCredentials {
                     .resource(Secret.class)
                     .require(reference.getNamespace(), reference.getName())
                     .getData()
-                    .forEach(
-                            (key, value) ->
-                                    values.put(
-                                            key,
-                                            new String(Base64.getDecoder().decode(value), UTF_8)));
+                    .forEach((key, value) ->
+                            values.put(key, new String(Base64.getDecoder().decode(value), UTF_8)));
         }
         return values;
     }
@@ -53,10 +50,8 @@ final class CsiCredentials {
             projection.setExpirationSeconds(request.getExpirationSeconds());
             var current =
                     tokens.find(projection, Optional.empty())
-                            .filter(
-                                    token ->
-                                            token.refreshAt()
-                                                    .isAfter(use.context().clock().instant()));
+                            .filter(token ->
+                                    token.refreshAt().isAfter(use.context().clock().instant()));
             var token = current.isPresent() ? current.get() : tokens.issue(use.pod(), projection);
             byAudience.put(
                     requireNonNullElse(request.getAudience(), ""),

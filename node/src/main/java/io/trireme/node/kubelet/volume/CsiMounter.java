@@ -163,30 +163,23 @@ final class CsiMounter implements Mounter {
             return;
         }
         new NodeExpansion(use, bound)
-                .runIfDue(
-                        bytes -> {
-                            var request =
-                                    Csi.NodeExpandVolumeRequest.newBuilder()
-                                            .setVolumeId(record.handle())
-                                            .setVolumePath(targetPath(plugin))
-                                            .setStagingTargetPath(stagingPath(plugin))
-                                            .setCapacityRange(
-                                                    Csi.CapacityRange.newBuilder()
-                                                            .setRequiredBytes(bytes))
-                                            .setVolumeCapability(
-                                                    source.capability(plugin, Optional.empty()))
-                                            .putAllSecrets(
-                                                    credentials.secrets(
-                                                            source.spec()
-                                                                    .getNodeExpandSecretRef()));
-                            volumes.locked(
-                                    source.id(),
-                                    () ->
-                                            plugin.call(
-                                                    node ->
-                                                            node.nodeExpandVolume(
-                                                                    request.build())));
-                        });
+                .runIfDue(bytes -> {
+                    var request =
+                            Csi.NodeExpandVolumeRequest.newBuilder()
+                                    .setVolumeId(record.handle())
+                                    .setVolumePath(targetPath(plugin))
+                                    .setStagingTargetPath(stagingPath(plugin))
+                                    .setCapacityRange(
+                                            Csi.CapacityRange.newBuilder().setRequiredBytes(bytes))
+                                    .setVolumeCapability(
+                                            source.capability(plugin, Optional.empty()))
+                                    .putAllSecrets(
+                                            credentials.secrets(
+                                                    source.spec().getNodeExpandSecretRef()));
+                    volumes.locked(
+                            source.id(),
+                            () -> plugin.call(node -> node.nodeExpandVolume(request.build())));
+                });
     }
 
     @Override
@@ -216,11 +209,8 @@ final class CsiMounter implements Mounter {
     private static Csi.VolumeUsage usage(List<Csi.VolumeUsage> all, Csi.VolumeUsage.Unit unit) {
         return all.stream()
                 .filter(usage -> usage.getUnit() == unit)
-                .filter(
-                        usage ->
-                                usage.getAvailable() >= 0
-                                        && usage.getTotal() >= 0
-                                        && usage.getUsed() >= 0)
+                .filter(usage ->
+                        usage.getAvailable() >= 0 && usage.getTotal() >= 0 && usage.getUsed() >= 0)
                 .findFirst()
                 .orElse(Csi.VolumeUsage.getDefaultInstance());
     }

@@ -73,12 +73,11 @@ final class CsiVolumes {
 
     CsiPlugin requirePlugin(String driver) {
         return plugins.find(driver)
-                .orElseThrow(
-                        () ->
-                                new VolumeException(
-                                        "driver name "
-                                                + driver
-                                                + " not found in the list of registered CSI drivers"));
+                .orElseThrow(() ->
+                        new VolumeException(
+                                "driver name "
+                                        + driver
+                                        + " not found in the list of registered CSI drivers"));
     }
 
     Path onNode(Path relative) {
@@ -92,10 +91,8 @@ final class CsiVolumes {
     /** The names for the Node's {@code volumesInUse}, sorted. */
     synchronized List<String> inUse() {
         return volumes.entrySet().stream()
-                .filter(
-                        entry ->
-                                entry.getValue().users.values().stream()
-                                        .anyMatch(CsiRecord::attached))
+                .filter(entry ->
+                        entry.getValue().users.values().stream().anyMatch(CsiRecord::attached))
                 .map(entry -> entry.getKey().uniqueName())
                 .sorted()
                 .toList();

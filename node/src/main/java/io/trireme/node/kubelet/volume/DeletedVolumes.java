@@ -143,10 +143,9 @@ final class DeletedVolumes {
 
     private boolean isDiskShort() {
         return FileSystems.find(directory, clock.instant())
-                .filter(
-                        disk ->
-                                disk.availableBytes() < BYTES_FREE_MIN * disk.capacityBytes()
-                                        || disk.inodesFree() < INODES_FREE_MIN * disk.inodes())
+                .filter(disk ->
+                        disk.availableBytes() < BYTES_FREE_MIN * disk.capacityBytes()
+                                || disk.inodesFree() < INODES_FREE_MIN * disk.inodes())
                 .isPresent();
     }
 

@@ -30,11 +30,10 @@ record FsGroup(int group, boolean onRootMismatch) {
     static Optional<FsGroup> of(Pod pod) {
         return Optional.ofNullable(pod.getSpec().getSecurityContext())
                 .filter(context -> context.getFsGroup() != null)
-                .map(
-                        context ->
-                                new FsGroup(
-                                        context.getFsGroup().intValue(),
-                                        "OnRootMismatch".equals(context.getFsGroupChangePolicy())));
+                .map(context ->
+                        new FsGroup(
+                                context.getFsGroup().intValue(),
+                                "OnRootMismatch".equals(context.getFsGroupChangePolicy())));
     }
 
     static int groupOf(Path path) throws IOException {

@@ -109,10 +109,9 @@ public final class LocalVolumeDirectories implements AutoCloseable {
     /** The volumes with this request that do not have its result yet. */
     private List<String> pending(String request, String result) {
         return findNode().map(LocalVolumeDirectories::requests).orElse(Map.of()).entrySet().stream()
-                .filter(
-                        entry ->
-                                entry.getValue().equals(request)
-                                        && !result.equals(results.get(entry.getKey())))
+                .filter(entry ->
+                        entry.getValue().equals(request)
+                                && !result.equals(results.get(entry.getKey())))
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -207,15 +206,12 @@ public final class LocalVolumeDirectories implements AutoCloseable {
                         reported,
                         LocalVolumeProtocol.DELETED,
                         kept)
-                .forEach(
-                        (annotation, value) -> {
-                            if (!stored.getAnnotations()
-                                    .getOrDefault(annotation, "")
-                                    .equals(value)) {
-                                patch.withObject("/metadata/annotations")
-                                        .put(annotation, value.isEmpty() ? null : value);
-                            }
-                        });
+                .forEach((annotation, value) -> {
+                    if (!stored.getAnnotations().getOrDefault(annotation, "").equals(value)) {
+                        patch.withObject("/metadata/annotations")
+                                .put(annotation, value.isEmpty() ? null : value);
+                    }
+                });
         if (!patch.isEmpty()) {
             var _ = nodes.patch(key, PatchType.MERGE, patch);
         }

@@ -83,12 +83,11 @@ final class MountTable {
                         .replace("\n", "\\012");
         try (var lines =
                 Files.lines(Path.of("/proc/self/mountinfo"), StandardCharsets.ISO_8859_1)) {
-            return lines.filter(
-                            line ->
-                                    Stream.of(line.split(" ", -1))
-                                            .skip(4)
-                                            .limit(1)
-                                            .anyMatch(escaped::equals))
+            return lines.filter(line ->
+                            Stream.of(line.split(" ", -1))
+                                    .skip(4)
+                                    .limit(1)
+                                    .anyMatch(escaped::equals))
                     .findFirst();
         }
     }

@@ -163,11 +163,9 @@ final class NodeStorage implements AutoCloseable {
         return VolumeProof.of(
                 bound,
                 _ ->
-                        driver.map(
-                                found ->
-                                        VolumeProof.Driver.of(
-                                                found.getMetadata(),
-                                                found.getSpec().getAttachRequired())));
+                        driver.map(found ->
+                                VolumeProof.Driver.of(
+                                        found.getMetadata(), found.getSpec().getAttachRequired())));
     }
 
     void release(String podUid) throws IOException, InterruptedException {

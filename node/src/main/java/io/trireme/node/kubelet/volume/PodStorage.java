@@ -92,13 +92,12 @@ final class PodStorage {
         for (Volume volume : pod.getSpec().getVolumes()) {
             Optional.ofNullable(byName.get(volume.getName()))
                     .flatMap(StorageVolume::findUsage)
-                    .ifPresent(
-                            usage ->
-                                    stats.add(
-                                            new VolumeStats(
-                                                    volume.getName(),
-                                                    BoundClaim.findName(pod, volume),
-                                                    usage)));
+                    .ifPresent(usage ->
+                            stats.add(
+                                    new VolumeStats(
+                                            volume.getName(),
+                                            BoundClaim.findName(pod, volume),
+                                            usage)));
         }
         return stats;
     }

@@ -125,11 +125,9 @@ final class Projection {
     boolean equalsPublished() {
         return files.keySet().equals(published.keySet())
                 && files.entrySet().stream()
-                        .allMatch(
-                                file ->
-                                        Arrays.equals(
-                                                file.getValue().content(),
-                                                published.get(file.getKey())));
+                        .allMatch(file ->
+                                Arrays.equals(
+                                        file.getValue().content(), published.get(file.getKey())));
     }
 
     Optional<String> problem() {
@@ -196,9 +194,8 @@ final class Projection {
 
     private static Map<String, byte[]> decode(Map<String, String> base64) {
         var data = new TreeMap<String, byte[]>();
-        base64.forEach(
-                (key, text) ->
-                        data.put(key, Base64.getDecoder().decode(requireNonNullElse(text, ""))));
+        base64.forEach((key, text) ->
+                data.put(key, Base64.getDecoder().decode(requireNonNullElse(text, ""))));
         return data;
     }
 

@@ -137,10 +137,8 @@ final class StorageVolume {
                             : container.spec().getVolumeDevices().stream()
                                     .map(VolumeDevice::getName);
             Optional<String> wrong =
-                    misused.filter(
-                                    used ->
-                                            volumes.stream()
-                                                    .anyMatch(own -> own.getName().equals(used)))
+                    misused.filter(used ->
+                                    volumes.stream().anyMatch(own -> own.getName().equals(used)))
                             .findFirst();
             if (wrong.isPresent()) {
                 throw new VolumeException(

@@ -95,11 +95,10 @@ record Unstaging(String podUid, PodDirectory directory, CsiVolumes csi, VolumeFe
         Blocking.run(directory::removeSubPaths);
         try (var thread = Executors.newVirtualThreadPerTaskExecutor()) {
             var release =
-                    thread.submit(
-                            () -> {
-                                csi.release(podUid);
-                                return true;
-                            });
+                    thread.submit(() -> {
+                        csi.release(podUid);
+                        return true;
+                    });
             thread.shutdown();
             try {
                 while (!thread.awaitTermination(100, TimeUnit.MILLISECONDS)) {

@@ -71,14 +71,13 @@ final class Housekeeping implements EvictionManager.Host, NodeEvents, AutoClosea
         this.archives =
                 policy.imageFiles()
                         .archiveDirectory()
-                        .map(
-                                path ->
-                                        new ImageArchives(
-                                                path,
-                                                runtime,
-                                                workers.pullRecords(),
-                                                this,
-                                                workers::imagesChanged));
+                        .map(path ->
+                                new ImageArchives(
+                                        path,
+                                        runtime,
+                                        workers.pullRecords(),
+                                        this,
+                                        workers::imagesChanged));
         this.registries =
                 policy.imageFiles()
                         .registryConfig()

@@ -238,10 +238,8 @@ final class ContainerStarter {
                 .runtime()
                 .findLatest(name)
                 .filter(ContainerInstance::running)
-                .orElseThrow(
-                        () ->
-                                new ContainerConfigException(
-                                        "unable to find target container " + name))
+                .orElseThrow(() ->
+                        new ContainerConfigException("unable to find target container " + name))
                 .id();
     }
 

@@ -151,12 +151,9 @@ final class PodActions {
                                 "container \"" + action.container().name() + "\"",
                                 resources.getMemoryLimitInBytes(),
                                 usage.getOrDefault(action.id(), 0L))
-                        .or(
-                                () ->
-                                        findLimitBelowUsage(
-                                                "pod",
-                                                ResourceLimits.ofPod(pod).memoryBytes(),
-                                                podUsage));
+                        .or(() ->
+                                findLimitBelowUsage(
+                                        "pod", ResourceLimits.ofPod(pod).memoryBytes(), podUsage));
         if (obstacle.isPresent()) {
             failResize(pod, action, obstacle.get());
             return;

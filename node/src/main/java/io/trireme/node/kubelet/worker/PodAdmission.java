@@ -146,17 +146,12 @@ final class PodAdmission {
     private AdmissionPlan plan(Pod pod, Node current) {
         List<Pod> others =
                 running.get().stream()
-                        .filter(
-                                other ->
-                                        !other.getMetadata()
-                                                .getUid()
-                                                .equals(pod.getMetadata().getUid()))
+                        .filter(other ->
+                                !other.getMetadata().getUid().equals(pod.getMetadata().getUid()))
                         .filter(other -> !PodStates.finished(other))
-                        .filter(
-                                other ->
-                                        other.getStatus().getStartTime() != null
-                                                || admitted.containsKey(
-                                                        other.getMetadata().getUid()))
+                        .filter(other ->
+                                other.getStatus().getStartTime() != null
+                                        || admitted.containsKey(other.getMetadata().getUid()))
                         .map(other -> AdmissionPlan.asAllocated(other, other.getStatus()))
                         .toList();
         // The Node's status adds the extended resources that others advertise.

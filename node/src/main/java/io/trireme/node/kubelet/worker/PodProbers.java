@@ -50,13 +50,12 @@ final class PodProbers implements AutoCloseable {
                     .findLatest(container.name())
                     .filter(ContainerInstance::running)
                     .filter(instance -> !situation.progress().inPostStart().contains(instance.id()))
-                    .ifPresent(
-                            instance -> {
-                                running.add(instance.id());
-                                byContainerId.computeIfAbsent(
-                                        instance.id(),
-                                        _ -> start(situation, container, instance, reported));
-                            });
+                    .ifPresent(instance -> {
+                        running.add(instance.id());
+                        byContainerId.computeIfAbsent(
+                                instance.id(),
+                                _ -> start(situation, container, instance, reported));
+                    });
         }
         for (String id : List.copyOf(byContainerId.keySet())) {
             if (!running.contains(id)) {
@@ -93,12 +92,11 @@ final class PodProbers implements AutoCloseable {
         prober.start(
                 ContainerStatuses.find(reported, container.name())
                         .filter(status -> ContainerStatuses.runtimeId(status).equals(instance.id()))
-                        .map(
-                                status ->
-                                        new ProbeState(
-                                                Boolean.TRUE.equals(status.getStarted()),
-                                                Boolean.TRUE.equals(status.getReady()),
-                                                Optional.empty()))
+                        .map(status ->
+                                new ProbeState(
+                                        Boolean.TRUE.equals(status.getStarted()),
+                                        Boolean.TRUE.equals(status.getReady()),
+                                        Optional.empty()))
                         .orElse(ProbeState.NOT_STARTED));
         return prober;
     }

@@ -90,10 +90,8 @@ final class PodSetup {
             parts.files().createDirectories(pod);
             PodDns dns = dns(pod);
             dns.warnings()
-                    .forEach(
-                            warning ->
-                                    parts.events()
-                                            .warning(pod, warning.reason(), warning.message()));
+                    .forEach(warning ->
+                            parts.events().warning(pod, warning.reason(), warning.message()));
             Cri.PodSandboxConfig config = sandboxConfig(pod, attempt, dns);
             String handler = runtimeHandler(pod);
             parts.network()

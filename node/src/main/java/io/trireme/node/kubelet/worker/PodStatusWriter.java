@@ -142,11 +142,10 @@ final class PodStatusWriter implements AutoCloseable {
             }
             return client.find(ObjectKey.of(updated))
                     .filter(current -> uid.equals(PodOrigin.nodeUid(current)))
-                    .map(
-                            current -> {
-                                ahead.put(uid, current);
-                                return Duration.ofMillis(5);
-                            });
+                    .map(current -> {
+                        ahead.put(uid, current);
+                        return Duration.ofMillis(5);
+                    });
         }
     }
 
@@ -162,12 +161,11 @@ final class PodStatusWriter implements AutoCloseable {
         return Optional.ofNullable(byUid.get(uid))
                 .flatMap(published -> pods.find(published.key()))
                 .filter(cached -> uid.equals(PodOrigin.nodeUid(cached)))
-                .map(
-                        cached -> {
-                            ahead.computeIfPresent(
-                                    uid, (_, pod) -> revision(pod) > revision(cached) ? pod : null);
-                            return ahead.getOrDefault(uid, cached);
-                        });
+                .map(cached -> {
+                    ahead.computeIfPresent(
+                            uid, (_, pod) -> revision(pod) > revision(cached) ? pod : null);
+                    return ahead.getOrDefault(uid, cached);
+                });
     }
 
     private static long revision(Pod pod) {

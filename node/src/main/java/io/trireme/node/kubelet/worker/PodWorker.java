@@ -133,9 +133,8 @@ final class PodWorker {
     /** Returns false if the pod has been asked to end at least as quickly. */
     synchronized boolean terminate(Termination request) {
         if (termination
-                .filter(
-                        earlier ->
-                                earlier.gracePeriodMax().compareTo(request.gracePeriodMax()) <= 0)
+                .filter(earlier ->
+                        earlier.gracePeriodMax().compareTo(request.gracePeriodMax()) <= 0)
                 .isPresent()) {
             return false;
         }
@@ -319,13 +318,12 @@ final class PodWorker {
 
     private void reportResize(Optional<Problem> pending) {
         if (!pending.map(Problem::reason).equals(reportedResize.map(Problem::reason))) {
-            pending.ifPresent(
-                    why ->
-                            parts.events()
-                                    .warning(
-                                            desired,
-                                            "Resize" + why.reason(),
-                                            "Pod resize " + why.reason() + ": " + why.message()));
+            pending.ifPresent(why ->
+                    parts.events()
+                            .warning(
+                                    desired,
+                                    "Resize" + why.reason(),
+                                    "Pod resize " + why.reason() + ": " + why.message()));
         }
         reportedResize = pending;
     }

@@ -167,10 +167,8 @@ final class StaticPods {
         Pod resumed = ObjectCodec.copy(pod);
         stored.find(ObjectKey.of(pod))
                 .filter(mirror -> PodOrigin.nodeUid(mirror).equals(uid))
-                .filter(
-                        mirror ->
-                                !PodStates.finished(mirror)
-                                        && mirror.getStatus().getReason() == null)
+                .filter(mirror ->
+                        !PodStates.finished(mirror) && mirror.getStatus().getReason() == null)
                 .ifPresent(mirror -> resumed.setStatus(mirror.getStatus()));
         return resumed;
     }

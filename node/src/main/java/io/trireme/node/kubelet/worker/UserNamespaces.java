@@ -66,12 +66,11 @@ final class UserNamespaces {
                             .mapToObj(index -> new Range(pool.first() + index * IDS_PER_POD))
                             .filter(range -> !taken.contains(range))
                             .findFirst()
-                            .orElseThrow(
-                                    () ->
-                                            new ContainerConfigException(
-                                                    "all IDs of the user kubelet in "
-                                                            + etc.resolve("subuid")
-                                                            + " are in use"));
+                            .orElseThrow(() ->
+                                    new ContainerConfigException(
+                                            "all IDs of the user kubelet in "
+                                                    + etc.resolve("subuid")
+                                                    + " are in use"));
             records.write(uid, List.of(free));
         } catch (DeviceException e) {
             throw new ContainerConfigException(e.getMessage(), e);

@@ -54,10 +54,8 @@ final class WorkerControl implements PodControl {
     public void removeTerminatedContainers() throws InterruptedException {
         var terminated =
                 workers.all().stream()
-                        .filter(
-                                worker ->
-                                        worker.cleanup().hasReleased()
-                                                && !worker.cleanup().hasRemoved())
+                        .filter(worker ->
+                                worker.cleanup().hasReleased() && !worker.cleanup().hasRemoved())
                         .toList();
         for (PodWorker worker : terminated) {
             worker.cleanup().removeEarly();

@@ -29,7 +29,8 @@ class PodCgroupsTest {
                     """
                     {'overhead':{'memory':'1Mi'},'containers':[
                       {'resources':{'requests':{'cpu':'500m'},'limits':{'cpu':'1','memory':'10Mi'}}},
-                      {'resources':{'requests':{'cpu':'500m'},'limits':{'memory':'20Mi'}}}]}""");
+                      {'resources':{'requests':{'cpu':'500m'},'limits':{'memory':'20Mi'}}}]}\
+                    """);
 
     private String read(String file) throws IOException {
         return Files.readString(mount.resolve(file));

@@ -38,7 +38,8 @@ class ContainerConfigsTest {
                 config(
                         """
                         {'containers':[{'name':'a','image':'i','command':['$(A)','$$(A)','$(B)'],'resources':
-                          {'requests':{'cpu':'250m','memory':'256Mi'},'limits':{'cpu':'1500m','memory':'512Mi'}}}]}""",
+                          {'requests':{'cpu':'250m','memory':'256Mi'},'limits':{'cpu':'1500m','memory':'512Mi'}}}]}\
+                        """,
                         ROOT_IMAGE);
         assertEquals(List.of("1", "$(A)", "$(B)"), config.getCommandList());
         assertEquals("a/2.log", config.getLogPath());
@@ -57,7 +58,8 @@ class ContainerConfigsTest {
                                 {'securityContext':{'runAsUser':1,'runAsGroup':2,'fsGroup':3,'supplementalGroups':[4],
                                    'seccompProfile':{'type':'Localhost','localhostProfile':'p.json'}},
                                  'containers':[{'name':'a','image':'i','securityContext':{'runAsUser':5,
-                                   'allowPrivilegeEscalation':false,'capabilities':{'drop':['ALL']}}}]}""",
+                                   'allowPrivilegeEscalation':false,'capabilities':{'drop':['ALL']}}}]}\
+                                """,
                                 ROOT_IMAGE)
                         .getLinux()
                         .getSecurityContext();

@@ -75,15 +75,14 @@ final class DevicePluginsIT {
 
     private void awaitAdvertised(String resource, String expected) {
         DeviceNode.await()
-                .untilAsserted(
-                        () -> {
-                            node.devices.advertise(status);
-                            assertEquals(
-                                    expected,
-                                    status.getAllocatable().get(resource)
-                                            + " of "
-                                            + status.getCapacity().get(resource));
-                        });
+                .untilAsserted(() -> {
+                    node.devices.advertise(status);
+                    assertEquals(
+                            expected,
+                            status.getAllocatable().get(resource)
+                                    + " of "
+                                    + status.getCapacity().get(resource));
+                });
     }
 
     private static String container(String name, String resource, int count) {
@@ -326,7 +325,8 @@ final class DevicePluginsIT {
                 Files.createDirectories(root.resolve("pods/p")).resolve("devices.json"),
                 """
                 [{"container":"app","resource":"test.io/gpu","ids":["b"],"preStart":false,
-                  "response":"GhAKBi9kZXYvYhIGL2Rldi9i"}]""");
+                  "response":"GhAKBi9kZXYvYhIGL2Rldi9i"}]\
+                """);
         restartWithoutPlugin();
         assertEquals("b", devices(pod, "app"));
     }
@@ -350,13 +350,9 @@ final class DevicePluginsIT {
                         .build();
         assertEquals(
                 List.of(pod),
-                node.podResources(
-                                api ->
-                                        ClientCalls.blockingUnaryCall(
-                                                api.getChannel(),
-                                                alpha,
-                                                api.getCallOptions(),
-                                                empty))
+                node.podResources(api ->
+                                ClientCalls.blockingUnaryCall(
+                                        api.getChannel(), alpha, api.getCallOptions(), empty))
                         .getPodsList());
         assertEquals(
                 3, node.podResources(api -> api.getAllocatableResources(empty)).getDevicesCount());

@@ -66,7 +66,8 @@ final class DraIT {
                 """
                 `resourceClaims`:[{`name`:`r`,`resourceClaimName`:`%s`}],`containers`:[
                 {`name`:`all`,`resources`:{`claims`:[{`name`:`r`}]}},{`name`:`none`},
-                {`name`:`one`,`resources`:{`claims`:[{`name`:`r`,`request`:`a`}]}}]"""
+                {`name`:`one`,`resources`:{`claims`:[{`name`:`r`,`request`:`a`}]}}]\
+                """
                         .formatted(claim));
     }
 
@@ -201,7 +202,8 @@ final class DraIT {
                         PodStatus.class,
                         """
                         {`extendedResourceClaimStatus`:{`resourceClaimName`:`c`,`requestMappings`:[
-                        {`containerName`:`app`,`resourceName`:`test.io/gpu`,`requestName`:`ab`}]}}"""));
+                        {`containerName`:`app`,`resourceName`:`test.io/gpu`,`requestName`:`ab`}]}}\
+                        """));
         assertEquals("", node.prepare(pod));
         assertEquals(List.of("test.io/gpu=ab"), cdi(pod, "app"));
     }
@@ -213,7 +215,8 @@ final class DraIT {
                 Files.createDirectories(root.resolve("pods/first")).resolve("claims.json"),
                 """
                 [{"namespace":"ns","name":"c","uid":"u","driver":"test.io","exclusive":["p/d"],
-                  "devices":[{"pool":"p","name":"d","requests":[],"cdiIds":["a/b=c"]}]}]""");
+                  "devices":[{"pool":"p","name":"d","requests":[],"cdiIds":["a/b=c"]}]}]\
+                """);
         node.start(root);
         assertEquals(List.of("a/b=c"), cdi(pod, "one"));
     }

@@ -114,12 +114,11 @@ public final class TestDevicePlugin extends DevicePluginGrpc.DevicePluginImplBas
         List<String> ids = request.getContainers(0).getIdsList();
         var nodes =
                 ids.stream()
-                        .map(
-                                id ->
-                                        DevicePluginApi.DeviceNode.newBuilder()
-                                                .setHostPath("/dev/" + id)
-                                                .setContainerPath("/dev/" + id)
-                                                .build())
+                        .map(id ->
+                                DevicePluginApi.DeviceNode.newBuilder()
+                                        .setHostPath("/dev/" + id)
+                                        .setContainerPath("/dev/" + id)
+                                        .build())
                         .toList();
         var response = AllocateResponse.newBuilder();
         responses.forEach(one -> response.addContainers(one.toBuilder().addAllDevices(nodes)));

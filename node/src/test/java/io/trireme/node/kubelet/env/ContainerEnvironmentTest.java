@@ -50,12 +50,12 @@ final class ContainerEnvironmentTest {
                 FakeNode.pod(
                         "u",
                         """
-            `containers`:[{`envFrom`:[{`configMapRef`:{`name`:`c`}},{`prefix`:`S_`,`secretRef`:{`name`:`s`}},
-                {`secretRef`:{`name`:`none`,`optional`:true}}],
-              `env`:[{`name`:`A`,`value`:`$(k) $(B)`},{`name`:`B`},{`name`:`k`,`value`:`own`},
-                {`name`:`C`,`valueFrom`:{`configMapKeyRef`:{`name`:`c`,`key`:`raw`}}},
-                {`name`:`D`,`valueFrom`:{`secretKeyRef`:{`name`:`s`,`key`:`none`,`optional`:true}}}]}]
-            """);
+                        `containers`:[{`envFrom`:[{`configMapRef`:{`name`:`c`}},{`prefix`:`S_`,`secretRef`:{`name`:`s`}},
+                            {`secretRef`:{`name`:`none`,`optional`:true}}],
+                          `env`:[{`name`:`A`,`value`:`$(k) $(B)`},{`name`:`B`},{`name`:`k`,`value`:`own`},
+                            {`name`:`C`,`valueFrom`:{`configMapKeyRef`:{`name`:`c`,`key`:`raw`}}},
+                            {`name`:`D`,`valueFrom`:{`secretKeyRef`:{`name`:`s`,`key`:`none`,`optional`:true}}}]}]
+                        """);
 
         assertEquals(
                 Map.of(
@@ -125,26 +125,26 @@ final class ContainerEnvironmentTest {
             quoteCharacter = '~',
             textBlock =
                     """
-        `fieldRef`:{`fieldPath`:`metadata.uid`} | u
-        `fieldRef`:{`fieldPath`:`metadata.labels['a.io/b']`} | x
-        `fieldRef`:{`fieldPath`:`metadata.annotations['none']`} | ~~
-        `fieldRef`:{`fieldPath`:`status.podIPs`} | 10.1.0.2,fd01::2
-        `resourceFieldRef`:{`resource`:`requests.cpu`,`divisor`:`0`} | 1
-        `resourceFieldRef`:{`resource`:`requests.cpu`,`divisor`:`1m`} | 250
-        `resourceFieldRef`:{`resource`:`requests.memory`} | 0
-        `resourceFieldRef`:{`resource`:`limits.cpu`} | 4
-        `resourceFieldRef`:{`resource`:`limits.memory`,`divisor`:`1Mi`} | 64
-        `resourceFieldRef`:{`resource`:`limits.memory`,`containerName`:`init`} | 1000
-        """)
+                    `fieldRef`:{`fieldPath`:`metadata.uid`} | u
+                    `fieldRef`:{`fieldPath`:`metadata.labels['a.io/b']`} | x
+                    `fieldRef`:{`fieldPath`:`metadata.annotations['none']`} | ~~
+                    `fieldRef`:{`fieldPath`:`status.podIPs`} | 10.1.0.2,fd01::2
+                    `resourceFieldRef`:{`resource`:`requests.cpu`,`divisor`:`0`} | 1
+                    `resourceFieldRef`:{`resource`:`requests.cpu`,`divisor`:`1m`} | 250
+                    `resourceFieldRef`:{`resource`:`requests.memory`} | 0
+                    `resourceFieldRef`:{`resource`:`limits.cpu`} | 4
+                    `resourceFieldRef`:{`resource`:`limits.memory`,`divisor`:`1Mi`} | 64
+                    `resourceFieldRef`:{`resource`:`limits.memory`,`containerName`:`init`} | 1000
+                    """)
     void downwardApiGivesFieldsAndResources(String source, String expected) throws Exception {
         Pod pod =
                 FakeNode.pod(
                         "u",
                         """
-            `resources`:{`limits`:{`memory`:`64Mi`}},
-            `initContainers`:[{`name`:`init`,`resources`:{`limits`:{`memory`:`1k`}}}],
-            `containers`:[{`name`:`c`,`resources`:{`requests`:{`cpu`:`250m`}},`env`:[{`name`:`V`,`valueFrom`:{%s}}]}]
-            """
+                        `resources`:{`limits`:{`memory`:`64Mi`}},
+                        `initContainers`:[{`name`:`init`,`resources`:{`limits`:{`memory`:`1k`}}}],
+                        `containers`:[{`name`:`c`,`resources`:{`requests`:{`cpu`:`250m`}},`env`:[{`name`:`V`,`valueFrom`:{%s}}]}]
+                        """
                                 .formatted(source));
         pod.getMetadata().setLabels(Map.of("a.io/b", "x"));
         pod.setStatus(
@@ -158,13 +158,13 @@ final class ContainerEnvironmentTest {
             delimiter = '|',
             textBlock =
                     """
-        `configMapKeyRef`:{`name`:`x`,`key`:`k`} | configmap "x" not found
-        `secretKeyRef`:{`name`:`x`,`key`:`k`} | secret "x" not found
-        `configMapKeyRef`:{`name`:`c`,`key`:`x`} | couldn't find key x in ConfigMap ns/c
-        `secretKeyRef`:{`name`:`s`,`key`:`x`} | couldn't find key x in Secret ns/s
-        `fileKeyRef`:{`key`:`k`,`path`:`p`} | environment variable key "k" not found in file "p"
-        `resourceFieldRef`:{`resource`:`limits.gpu`} | unsupported container resource : limits.gpu
-        """)
+                    `configMapKeyRef`:{`name`:`x`,`key`:`k`} | configmap "x" not found
+                    `secretKeyRef`:{`name`:`x`,`key`:`k`} | secret "x" not found
+                    `configMapKeyRef`:{`name`:`c`,`key`:`x`} | couldn't find key x in ConfigMap ns/c
+                    `secretKeyRef`:{`name`:`s`,`key`:`x`} | couldn't find key x in Secret ns/s
+                    `fileKeyRef`:{`key`:`k`,`path`:`p`} | environment variable key "k" not found in file "p"
+                    `resourceFieldRef`:{`resource`:`limits.gpu`} | unsupported container resource : limits.gpu
+                    """)
     void failuresHaveTheKubeletsText(String source, String message) {
         Pod pod =
                 FakeNode.pod(

@@ -195,10 +195,9 @@ final class EnforcerTest {
 
         enforcer.guards().publish(Set.of());
         eventually()
-                .until(
-                        () ->
-                                !enforcer.supervise(expired).isEmpty()
-                                        && Files.readString(watchdog).equals(fed + "V"));
+                .until(() ->
+                        !enforcer.supervise(expired).isEmpty()
+                                && Files.readString(watchdog).equals(fed + "V"));
     }
 
     @Test
@@ -343,9 +342,8 @@ final class EnforcerTest {
     private void awaitHeartbeats() {
         var seen = new HashSet<String>();
         eventually()
-                .until(
-                        () ->
-                                seen.add(Files.readString(root.resolve("run/heartbeat")))
-                                        && seen.size() > 3);
+                .until(() ->
+                        seen.add(Files.readString(root.resolve("run/heartbeat")))
+                                && seen.size() > 3);
     }
 }

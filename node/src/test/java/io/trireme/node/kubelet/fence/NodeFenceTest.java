@@ -204,11 +204,10 @@ final class NodeFenceTest {
         lease.renew(
                 "node-uid",
                 FAST,
-                fence.andThen(
-                        sent -> {
-                            own.writeTo(sent);
-                            return () -> {};
-                        }));
+                fence.andThen(sent -> {
+                    own.writeTo(sent);
+                    return () -> {};
+                }));
         fence.close();
 
         open();
@@ -370,11 +369,10 @@ final class NodeFenceTest {
 
     private void handOver() throws Exception {
         var handover =
-                new FutureTask<>(
-                        () -> {
-                            fence.handOver();
-                            return true;
-                        });
+                new FutureTask<>(() -> {
+                    fence.handOver();
+                    return true;
+                });
         Thread.startVirtualThread(handover);
         eventually(() -> renew().stopWithin().toSeconds() == 90 && enforcersSecondsLeft() > 17);
         assertTrue(handover.get());

@@ -46,13 +46,11 @@ final class ImageTransferLimitsTest {
 
     @BeforeEach
     void delayDecisions() {
-        node.server.intercept(
-                _ -> {
-                    begun.incrementAndGet();
-                    decided.join();
-                    throw ApiUnreachableException.withoutEffect(
-                            "connection refused", new IOException());
-                });
+        node.server.intercept(_ -> {
+            begun.incrementAndGet();
+            decided.join();
+            throw ApiUnreachableException.withoutEffect("connection refused", new IOException());
+        });
     }
 
     @AfterEach
@@ -70,14 +68,13 @@ final class ImageTransferLimitsTest {
         for (int i = 0; i < 80; i++) {
             var caller = Optional.of(User.of("system:node:n" + i, User.NODES));
             requests.add(
-                    threads.submit(
-                            () -> {
-                                sender.handle(
-                                        ApiRequest.get("/images/a"),
-                                        caller,
-                                        reply -> statuses.add(reply.status()));
-                                return null;
-                            }));
+                    threads.submit(() -> {
+                        sender.handle(
+                                ApiRequest.get("/images/a"),
+                                caller,
+                                reply -> statuses.add(reply.status()));
+                        return null;
+                    }));
         }
         await().until(() -> statuses.size() + begun.get() == 80);
 

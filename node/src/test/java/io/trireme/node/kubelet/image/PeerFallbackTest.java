@@ -160,11 +160,8 @@ final class PeerFallbackTest {
                                                     node.context.events());
                                 }));
             }
-            await().until(
-                            () ->
-                                    probes.get() > 0
-                                            && waiting.stream()
-                                                    .allMatch(PeerFallbackTest::awaitsProbe));
+            await().until(() ->
+                    probes.get() > 0 && waiting.stream().allMatch(PeerFallbackTest::awaitsProbe));
         }
 
         assertEquals(1, probes.get());

@@ -367,11 +367,10 @@ final class PrivateImagesTest {
     void imageFromAnotherNodeIsOnlyForTheSecretsOfItsPod() throws Exception {
         registryDown = true;
         peers =
-                Optional.of(
-                        _ -> {
-                            images.add(PULLED);
-                            return new PulledImage(PULLED, Optional.of("n2"));
-                        });
+                Optional.of(_ -> {
+                    images.add(PULLED);
+                    return new PulledImage(PULLED, Optional.of("n2"));
+                });
         puller = startAgent(false);
 
         pull(owner);

@@ -63,11 +63,10 @@ final class LogReaderTest {
         var output = new ByteArrayOutputStream();
 
         try (var reader = LogReader.openNow(log, LogOptions.tail(1500))) {
-            reader.copyTo(
-                    bytes -> {
-                        output.write(bytes);
-                        Files.writeString(log, record, StandardOpenOption.APPEND);
-                    });
+            reader.copyTo(bytes -> {
+                output.write(bytes);
+                Files.writeString(log, record, StandardOpenOption.APPEND);
+            });
         }
 
         assertEquals(1500, output.toString(UTF_8).lines().count());

@@ -62,12 +62,12 @@ class AdmissionPlanTest {
             quoteCharacter = '"',
             textBlock =
                     """
-            NodeAffinity      | {'nodeSelector':{'zone':'b'}}
-            PodOSNotSupported | {'os':{'name':'windows'}}
-            NodePorts         | {'containers':[{'ports':[{'containerPort':1,'hostPort':8080}]}]}
-            admitted          | {'containers':[{'ports':[{'containerPort':1,'hostPort':8080,'protocol':'UDP'}]}]}
-            admitted          | {'containers':[{'ports':[{'containerPort':1,'hostPort':8080,'hostIP':'192.0.2.2'}]}]}
-            """)
+                    NodeAffinity      | {'nodeSelector':{'zone':'b'}}
+                    PodOSNotSupported | {'os':{'name':'windows'}}
+                    NodePorts         | {'containers':[{'ports':[{'containerPort':1,'hostPort':8080}]}]}
+                    admitted          | {'containers':[{'ports':[{'containerPort':1,'hostPort':8080,'protocol':'UDP'}]}]}
+                    admitted          | {'containers':[{'ports':[{'containerPort':1,'hostPort':8080,'hostIP':'192.0.2.2'}]}]}
+                    """)
     void predicates(String reason, String spec) {
         assertEquals(
                 reason,
@@ -198,7 +198,8 @@ class AdmissionPlanTest {
                         {'hostUsers':false,'volumes':[{'name':'v','image':{'reference':'i'}}],
                          'securityContext':{'supplementalGroupsPolicy':'Strict'},
                          'containers':[{'name':'a','resources':{'limits':{'ephemeral-storage':'1Gi'}},
-                                        'volumeMounts':[{'recursiveReadOnly':'Enabled'}]}]}""");
+                                        'volumeMounts':[{'recursiveReadOnly':'Enabled'}]}]}\
+                        """);
         assertEquals(
                 List.of(),
                 UnsupportedFields.blocking(pod, new RuntimeFeatures(true, true, true, true)));

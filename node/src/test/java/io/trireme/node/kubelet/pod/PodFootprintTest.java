@@ -29,7 +29,8 @@ final class PodFootprintTest {
                 Scene.pod(
                         """
                         {'initContainers':[{'name':'i','args':['%1$s']}],
-                         'containers':[{'name':'a','command':['%1$s'],'env':[{'name':'A','value':'%1$s'}]}]}"""
+                         'containers':[{'name':'a','command':['%1$s'],'env':[{'name':'A','value':'%1$s'}]}]}\
+                        """
                                 .formatted(text));
         pod.getMetadata().setAnnotations(Map.of("template", text));
         pod.getStatus().setPhase(phase);

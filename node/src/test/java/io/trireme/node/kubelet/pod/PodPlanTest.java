@@ -21,7 +21,8 @@ class PodPlanTest {
             """
             {'initContainers':[{'name':'init'},{'name':'proxy','restartPolicy':'Always'},
                                {'name':'log','restartPolicy':'Always'}],
-             'containers':[{'name':'a'},{'name':'b'}]}""";
+             'containers':[{'name':'a'},{'name':'b'}]}\
+            """;
 
     @Test
     void sandboxComesBeforeContainers() {
@@ -82,7 +83,8 @@ class PodPlanTest {
                 new Scene(
                         """
                         {'containers':[{'name':'a','restartPolicy':'Never','restartPolicyRules':
-                          [{'action':'Restart','exitCodes':{'operator':'In','values':[42]}}]}]}""");
+                          [{'action':'Restart','exitCodes':{'operator':'In','values':[42]}}]}]}\
+                        """);
         assertEquals(plan, scene.sandbox(true).exited("a", code).plan());
     }
 

@@ -111,10 +111,9 @@ public final class FakeNode implements AutoCloseable {
     }
 
     public void becomeUnreachable() {
-        server.intercept(
-                _ -> {
-                    throw ApiUnreachableException.withoutEffect("connection refused", null);
-                });
+        server.intercept(_ -> {
+            throw ApiUnreachableException.withoutEffect("connection refused", null);
+        });
         server.breakWatches();
     }
 

@@ -49,13 +49,13 @@ final class ReferencedObjectsTest {
                 FakeNode.pod(
                         "u",
                         """
-            `imagePullSecrets`:[{`name`:`pull`},{}],
-            `volumes`:[{`configMap`:{`name`:`c1`}},{`secret`:{`secretName`:`s1`}},
-              {`projected`:{`sources`:[{`configMap`:{`name`:`c2`}},{`secret`:{`name`:`s2`}}]}}],
-            `initContainers`:[{`envFrom`:[{`configMapRef`:{`name`:`c3`}},{`secretRef`:{`name`:`s3`}}]}],
-            `containers`:[{`env`:[{`valueFrom`:{`configMapKeyRef`:{`name`:`c4`}}},{`value`:`x`}]}],
-            `ephemeralContainers`:[{`env`:[{`valueFrom`:{`secretKeyRef`:{`name`:`s4`}}}]}]
-            """);
+                        `imagePullSecrets`:[{`name`:`pull`},{}],
+                        `volumes`:[{`configMap`:{`name`:`c1`}},{`secret`:{`secretName`:`s1`}},
+                          {`projected`:{`sources`:[{`configMap`:{`name`:`c2`}},{`secret`:{`name`:`s2`}}]}}],
+                        `initContainers`:[{`envFrom`:[{`configMapRef`:{`name`:`c3`}},{`secretRef`:{`name`:`s3`}}]}],
+                        `containers`:[{`env`:[{`valueFrom`:{`configMapKeyRef`:{`name`:`c4`}}},{`value`:`x`}]}],
+                        `ephemeralContainers`:[{`env`:[{`valueFrom`:{`secretKeyRef`:{`name`:`s4`}}}]}]
+                        """);
 
         assertEquals(
                 "[Secret ns/pull, ConfigMap ns/c1, Secret ns/s1, ConfigMap ns/c2, Secret ns/s2, ConfigMap ns/c3, Secret ns/s3, ConfigMap ns/c4, Secret ns/s4]",
@@ -116,10 +116,9 @@ final class ReferencedObjectsTest {
 
     @Test
     void deniedReadIsReportedAndThePodIsWokenWhenItSucceeds() throws Exception {
-        node.server.intercept(
-                _ -> {
-                    throw new ApiClientException(StatusReader.read(403, Map.of(), new byte[0]));
-                });
+        node.server.intercept(_ -> {
+            throw new ApiClientException(StatusReader.read(403, Map.of(), new byte[0]));
+        });
         node.objects.track(FakeNode.pod("u", NAMES_A));
         await().until(() -> requests("configmaps").size() > 1);
 
@@ -197,13 +196,8 @@ final class ReferencedObjectsTest {
         assertEquals(before + 1, requests("configmaps/c16").size());
 
         node.put(ConfigMap.class, "c0", "`data`:{}");
-        await().until(
-                        () ->
-                                node.objects
-                                        .findConfigMap("ns", "c0")
-                                        .orElseThrow()
-                                        .getData()
-                                        .isEmpty());
+        await().until(() ->
+                node.objects.findConfigMap("ns", "c0").orElseThrow().getData().isEmpty());
 
         for (int use = 0; use < 3; use++) {
             assertTrue(node.objects.findConfigMap("ns", "c16").isPresent());

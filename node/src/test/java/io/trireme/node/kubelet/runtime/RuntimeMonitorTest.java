@@ -42,12 +42,10 @@ final class RuntimeMonitorTest {
         try (var monitor = new RuntimeMonitor(runtime, new MetricRegistry())) {
             monitor.start(_ -> {}, () -> {});
 
-            await().untilAsserted(
-                            () ->
-                                    assertEquals(
-                                            List.of(
-                                                    "container runtime is down: it does not respond"),
-                                            monitor.health().problems()));
+            await().untilAsserted(() ->
+                    assertEquals(
+                            List.of("container runtime is down: it does not respond"),
+                            monitor.health().problems()));
         }
     }
 }

@@ -244,10 +244,8 @@ final class KubeletServerIT {
         server.close();
         // The JDK closes a registered socket at its selector's next turn.
         await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(
-                        () ->
-                                assertThrows(
-                                        IOException.class, () -> new Socket(free, port).close()));
+                .untilAsserted(() ->
+                        assertThrows(IOException.class, () -> new Socket(free, port).close()));
     }
 
     @Test
@@ -427,10 +425,9 @@ final class KubeletServerIT {
                 }
             }
             await().atMost(Duration.ofMinutes(1))
-                    .until(
-                            () ->
-                                    responses.stream().filter(one -> !one.isDone()).count()
-                                            == PodStreams.POD_STREAMS_MAX);
+                    .until(() ->
+                            responses.stream().filter(one -> !one.isDone()).count()
+                                    == PodStreams.POD_STREAMS_MAX);
 
             assertEquals(
                     "429 too many log, exec, attach and port-forward streams: the limit is 256 for a pod and 896 for the node",
@@ -512,10 +509,9 @@ final class KubeletServerIT {
                                     HttpResponse.BodyHandlers.discarding()));
                 }
                 await().atMost(Duration.ofMinutes(1))
-                        .until(
-                                () ->
-                                        responses.stream().filter(one -> !one.isDone()).count()
-                                                == Authenticator.SOURCE_REVIEWS_MAX);
+                        .until(() ->
+                                responses.stream().filter(one -> !one.isDone()).count()
+                                        == Authenticator.SOURCE_REVIEWS_MAX);
 
                 try (var ofNeighbour = connect(pki.clientTls(), "127.0.0.2")) {
                     assertEquals("200", check(ofNeighbour, "good"));

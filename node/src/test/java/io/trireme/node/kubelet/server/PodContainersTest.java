@@ -21,11 +21,11 @@ final class PodContainersTest {
     private static Pod pod(String state) {
         String json =
                 """
-    {'metadata': {'name': 'p'},
-     'spec': {'containers': [{'name': 'c'}], 'initContainers': [{'name': 'i'}]},
-     'status': {'containerStatuses': [
-       {'name': 'c', 'containerID': 'containerd://now', 'state': %s}]}}
-    """
+                {'metadata': {'name': 'p'},
+                 'spec': {'containers': [{'name': 'c'}], 'initContainers': [{'name': 'i'}]},
+                 'status': {'containerStatuses': [
+                   {'name': 'c', 'containerID': 'containerd://now', 'state': %s}]}}
+                """
                         .formatted(state);
         return ObjectCodec.read(json.replace('\'', '"').getBytes(UTF_8), Pod.class);
     }
@@ -66,14 +66,14 @@ final class PodContainersTest {
             quoteCharacter = '`',
             textBlock =
                     """
-            {'waiting': {'reason': 'PodInitializing'}} | c | false | 400 container "c" in pod "p" is waiting to start: PodInitializing
-            {'waiting': {'reason': 'ErrImagePull'}}    | c | false | 400 container "c" in pod "p" is waiting to start: image can't be pulled
-            {}                 | c | false | 400 container "c" in pod "p" is waiting to start - no logs yet
-            {'terminated': {}} | c | false | 400 container "c" in pod "p" is terminated
-            {'running': {}}    | c | true  | 400 previous terminated container "c" in pod "p" not found
-            {'running': {}}    | i | false | 400 container "i" in pod "p" is not available
-            {'running': {}}    | x | false | 404 container "x" not found in pod "p"
-            """)
+                    {'waiting': {'reason': 'PodInitializing'}} | c | false | 400 container "c" in pod "p" is waiting to start: PodInitializing
+                    {'waiting': {'reason': 'ErrImagePull'}}    | c | false | 400 container "c" in pod "p" is waiting to start: image can't be pulled
+                    {}                 | c | false | 400 container "c" in pod "p" is waiting to start - no logs yet
+                    {'terminated': {}} | c | false | 400 container "c" in pod "p" is terminated
+                    {'running': {}}    | c | true  | 400 previous terminated container "c" in pod "p" not found
+                    {'running': {}}    | i | false | 400 container "i" in pod "p" is not available
+                    {'running': {}}    | x | false | 404 container "x" not found in pod "p"
+                    """)
     void missingLogHasKubernetesMessage(
             String state, String name, boolean previous, String expected) {
         assertEquals(

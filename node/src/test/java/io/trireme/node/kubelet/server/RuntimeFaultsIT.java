@@ -106,19 +106,16 @@ final class RuntimeFaultsIT {
                 .forEach(bytes -> response.writeBytes(ByteBufUtil.getBytes((ByteBuf) bytes)));
         encoder.finishAndReleaseAll();
         Thread.ofVirtual()
-                .start(
-                        () -> {
-                            try (var socket = listener.accept()) {
-                                response.writeTo(socket.getOutputStream());
-                                socket.shutdownOutput();
-                                requestHead.complete(
-                                        new String(
-                                                socket.getInputStream().readAllBytes(),
-                                                ISO_8859_1));
-                            } catch (IOException e) {
-                                requestHead.completeExceptionally(e);
-                            }
-                        });
+                .start(() -> {
+                    try (var socket = listener.accept()) {
+                        response.writeTo(socket.getOutputStream());
+                        socket.shutdownOutput();
+                        requestHead.complete(
+                                new String(socket.getInputStream().readAllBytes(), ISO_8859_1));
+                    } catch (IOException e) {
+                        requestHead.completeExceptionally(e);
+                    }
+                });
         return "http://127.0.0.1:" + listener.getLocalPort() + "/exec/token";
     }
 

@@ -28,19 +28,19 @@ final class ShutdownManagerIT {
             Map.of(
                     "busctl",
                             """
-            case "$*" in
-              *monitor) exec tail -n +1 -f signals ;;
-              *InhibitDelayMaxUSec) echo "t $(cat delay)000000" ;;
-              *PreparingForShutdown) state=$(cat preparing); echo >>queries; echo "b $state" ;;
-            esac
-            """,
+                            case "$*" in
+                              *monitor) exec tail -n +1 -f signals ;;
+                              *InhibitDelayMaxUSec) echo "t $(cat delay)000000" ;;
+                              *PreparingForShutdown) state=$(cat preparing); echo >>queries; echo "b $state" ;;
+                            esac
+                            """,
                     "systemd-inhibit",
                             """
-            echo "$1 $2" >lock
-            exec 3<&0
-            (cat <&3; rm lock) &
-            wait
-            """,
+                            echo "$1 $2" >lock
+                            exec 3<&0
+                            (cat <&3; rm lock) &
+                            wait
+                            """,
                     "systemctl",
                             "sed -n 's/^InhibitDelayMaxSec=//p' logind.conf.d/agent.conf >delay");
 

@@ -68,16 +68,16 @@ final class ManifestDirectoryTest {
             delimiter = '|',
             textBlock =
                     """
-            kind: Pod   | kind: Service                                      | Service
-            {name: web} | {}                                                 | metadata.name is required
-            {name: web} | {name: Web}                                        | metadata.name: Invalid value
-            {name: web} | {name: web, namespace: a/b}                        | metadata.namespace: Invalid value
-            {name: web} | {name: [                                           | yaml
-            name: a,    | name: a, ports: [{containerPort: 70000}],          | spec.containers[0].ports[0].containerPort
-            name: a,    | name: a, envFrom: [{secretRef: {name: s}}],        | the spec has secretRef
-            spec:       | spec:\\n  serviceAccount: s                        | the spec has serviceAccountName
-            spec:       | spec:\\n  volumes: [{name: v, configMap: {name: c}}] | the spec has configMap
-            """)
+                    kind: Pod   | kind: Service                                      | Service
+                    {name: web} | {}                                                 | metadata.name is required
+                    {name: web} | {name: Web}                                        | metadata.name: Invalid value
+                    {name: web} | {name: web, namespace: a/b}                        | metadata.namespace: Invalid value
+                    {name: web} | {name: [                                           | yaml
+                    name: a,    | name: a, ports: [{containerPort: 70000}],          | spec.containers[0].ports[0].containerPort
+                    name: a,    | name: a, envFrom: [{secretRef: {name: s}}],        | the spec has secretRef
+                    spec:       | spec:\\n  serviceAccount: s                        | the spec has serviceAccountName
+                    spec:       | spec:\\n  volumes: [{name: v, configMap: {name: c}}] | the spec has configMap
+                    """)
     void invalidManifestNamesItsFault(String part, String replacement, String message) {
         String manifest = WEB.replace(part, replacement.translateEscapes());
         var failure = assertThrows(IllegalArgumentException.class, () -> parse(manifest, "n1"));

@@ -32,10 +32,8 @@ final class AvailabilityTest {
         events = NodeStatusPlan.conditionChanges(stored, status);
         stored = status;
         return status.getConditions().stream()
-                .map(
-                        one ->
-                                (one.getType() + "=" + one.getStatus() + " " + one.getMessage())
-                                        .strip())
+                .map(one ->
+                        (one.getType() + "=" + one.getStatus() + " " + one.getMessage()).strip())
                 .toList();
     }
 

@@ -20,12 +20,11 @@ final class BlockingTest {
             assertThrows(
                     InterruptedException.class,
                     () ->
-                            Blocking.read(
-                                    () -> {
-                                        caller.interrupt();
-                                        deadServer.acquireUninterruptibly();
-                                        return 0;
-                                    }));
+                            Blocking.read(() -> {
+                                caller.interrupt();
+                                deadServer.acquireUninterruptibly();
+                                return 0;
+                            }));
         } finally {
             deadServer.release();
         }
@@ -36,15 +35,14 @@ final class BlockingTest {
         var canceled = new AtomicBoolean();
         Thread caller = Thread.currentThread();
 
-        Blocking.run(
-                () -> {
-                    caller.interrupt();
-                    try {
-                        new Semaphore(0).acquire();
-                    } catch (InterruptedException _) {
-                        canceled.set(true);
-                    }
-                });
+        Blocking.run(() -> {
+            caller.interrupt();
+            try {
+                new Semaphore(0).acquire();
+            } catch (InterruptedException _) {
+                canceled.set(true);
+            }
+        });
 
         assertTrue(Thread.interrupted());
         assertTrue(canceled.get());

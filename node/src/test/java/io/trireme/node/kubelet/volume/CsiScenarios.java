@@ -107,14 +107,14 @@ final class CsiScenarios implements AutoCloseable {
                 "pv",
                 """
                 `accessModes`:[`ReadWriteOnce`],`mountOptions`:[`noatime`],`csi`:{`driver`:`d.io`,`volumeHandle`:`h`,`fsType`:`ext4`,
-                `volumeAttributes`:{`a`:`1`},`nodeStageSecretRef`:{`namespace`:`ns`,`name`:`s`}}""");
+                `volumeAttributes`:{`a`:`1`},`nodeStageSecretRef`:{`namespace`:`ns`,`name`:`s`}}\
+                """);
         Pod first = pod("a", "pv", CONTAINER + ",`securityContext`:{`fsGroup`:7}");
         assertThrows(VolumeException.Pending.class, () -> node.volumes.setUp(first));
-        eventually(
-                () ->
-                        assertEquals(
-                                List.of("kubernetes.io/csi/d.io^h"),
-                                node.node().getStatus().getVolumesInUse()));
+        eventually(() ->
+                assertEquals(
+                        List.of("kubernetes.io/csi/d.io^h"),
+                        node.node().getStatus().getVolumesInUse()));
         assertEquals(List.of(), driver.requests);
 
         node.add(
@@ -154,13 +154,12 @@ final class CsiScenarios implements AutoCloseable {
                 publish.getTargetPath());
         assertEquals("1", publish.getVolumeContextOrThrow("a"));
         assertEquals("a", publish.getVolumeContextOrThrow("csi.storage.k8s.io/pod.uid"));
-        eventually(
-                () ->
-                        assertEquals(
-                                List.of(30L),
-                                node.volumes.storageStats("a").stream()
-                                        .map(stats -> stats.fs().usedBytes())
-                                        .toList()));
+        eventually(() ->
+                assertEquals(
+                        List.of(30L),
+                        node.volumes.storageStats("a").stream()
+                                .map(stats -> stats.fs().usedBytes())
+                                .toList()));
 
         node.restartAgent();
         StorageNode.patiently()

@@ -56,13 +56,12 @@ final class LocalVolumeScenarios implements AutoCloseable {
         node.mount(first);
         assertEquals(1, node.mounts().size());
         assertTrue(node.mounts().getFirst().contains("noexec"));
-        eventually(
-                () ->
-                        assertEquals(
-                                List.of(Optional.of("pv")),
-                                node.volumes.storageStats("a").stream()
-                                        .map(VolumeStats::claimName)
-                                        .toList()));
+        eventually(() ->
+                assertEquals(
+                        List.of(Optional.of("pv")),
+                        node.volumes.storageStats("a").stream()
+                                .map(VolumeStats::claimName)
+                                .toList()));
 
         Path file = node.mount(pod("b", "pv", CONTAINER.replace("`/v`", "`/v`,`subPath`:`f`")));
         assertEquals("kept", Files.readString(file));
@@ -194,14 +193,13 @@ final class LocalVolumeScenarios implements AutoCloseable {
     }
 
     private void awaitResults(String lines) {
-        eventually(
-                () ->
-                        assertEquals(
-                                lines,
-                                node.node()
-                                        .getMetadata()
-                                        .getAnnotations()
-                                        .getOrDefault(LocalVolumeProtocol.RESULTS, "")));
+        eventually(() ->
+                assertEquals(
+                        lines,
+                        node.node()
+                                .getMetadata()
+                                .getAnnotations()
+                                .getOrDefault(LocalVolumeProtocol.RESULTS, "")));
     }
 
     private LocalVolumeDirectories openDirectories() {

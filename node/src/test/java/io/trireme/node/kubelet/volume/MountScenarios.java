@@ -32,11 +32,11 @@ import java.util.Set;
 final class MountScenarios implements AutoCloseable {
     private static final String TOKEN_VOLUME =
             """
-        `serviceAccountName`:`app`,`containers`:[{`securityContext`:{`runAsUser`:1000}}],
-        `volumes`:[{`name`:`v`,`projected`:{`sources`:[
-          {`serviceAccountToken`:{`path`:`token`,`audience`:`vault`,`expirationSeconds`:1000}},
-          {`downwardAPI`:{`items`:[{`path`:`labels`,`fieldRef`:{`fieldPath`:`metadata.labels`}}]}}]}}]
-        """;
+            `serviceAccountName`:`app`,`containers`:[{`securityContext`:{`runAsUser`:1000}}],
+            `volumes`:[{`name`:`v`,`projected`:{`sources`:[
+              {`serviceAccountToken`:{`path`:`token`,`audience`:`vault`,`expirationSeconds`:1000}},
+              {`downwardAPI`:{`items`:[{`path`:`labels`,`fieldRef`:{`fieldPath`:`metadata.labels`}}]}}]}}]
+            """;
 
     private final Path root;
     private final Commands commands = new Commands();
@@ -94,9 +94,9 @@ final class MountScenarios implements AutoCloseable {
         node.put(Secret.class, "s", "`data`:{`k`:`eA==`}");
         String spec =
                 """
-            `securityContext`:{`fsGroup`:1234},`volumes`:[{`name`:`v`,`secret`:{`secretName`:`s`,
-            `defaultMode`:256,`items`:[{`key`:`k`,`path`:`d/k`},{`key`:`k`,`path`:`ü`}]}}]
-            """;
+                `securityContext`:{`fsGroup`:1234},`volumes`:[{`name`:`v`,`secret`:{`secretName`:`s`,
+                `defaultMode`:256,`items`:[{`key`:`k`,`path`:`d/k`},{`key`:`k`,`path`:`ü`}]}}]
+                """;
         setUp(spec);
         restartAgent();
         setUp(spec);
@@ -116,9 +116,9 @@ final class MountScenarios implements AutoCloseable {
     public void hugePagesVolumeIsAHugetlbfsOfTheRequestedSize() throws Exception {
         String spec =
                 """
-            `containers`:[{`resources`:{`limits`:{`hugepages-2Mi`:`4Mi`,`hugepages-1Gi`:`1Gi`}}}],
-            `volumes`:[{`name`:`v`,`emptyDir`:{`medium`:`HugePages-2Mi`}}]
-            """;
+                `containers`:[{`resources`:{`limits`:{`hugepages-2Mi`:`4Mi`,`hugepages-1Gi`:`1Gi`}}}],
+                `volumes`:[{`name`:`v`,`emptyDir`:{`medium`:`HugePages-2Mi`}}]
+                """;
         setUp(spec);
         restartAgent();
         setUp(spec);
@@ -132,9 +132,9 @@ final class MountScenarios implements AutoCloseable {
     public void emptyDirsKeepTheirContentsAndMemoryHasItsLimit() throws Exception {
         String spec =
                 """
-            `securityContext`:{`fsGroup`:7},`volumes`:[{`name`:`d`,`emptyDir`:{}},
-            {`name`:`v`,`emptyDir`:{`medium`:`Memory`,`sizeLimit`:`64Ki`}}]
-            """;
+                `securityContext`:{`fsGroup`:7},`volumes`:[{`name`:`d`,`emptyDir`:{}},
+                {`name`:`v`,`emptyDir`:{`medium`:`Memory`,`sizeLimit`:`64Ki`}}]
+                """;
         setUp(spec);
         Path file = Files.writeString(volume("empty-dir").resolve("f"), "x");
         restartAgent();

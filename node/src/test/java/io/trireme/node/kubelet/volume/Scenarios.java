@@ -23,10 +23,9 @@ final class Scenarios {
                         CsiScenarios.class,
                         UnstagingScenarios.class)
                 .flatMap(type -> Stream.of(type.getDeclaredMethods()))
-                .filter(
-                        method ->
-                                method.getModifiers() == Modifier.PUBLIC
-                                        && !method.getName().equals("close"))
+                .filter(method ->
+                        method.getModifiers() == Modifier.PUBLIC
+                                && !method.getName().equals("close"))
                 .sorted(Comparator.comparing(Method::getName))
                 .toList();
     }

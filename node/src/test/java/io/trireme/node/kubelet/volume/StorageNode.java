@@ -146,11 +146,10 @@ final class StorageNode implements AutoCloseable {
     }
 
     void awaitEvent(String text) {
-        eventually(
-                () ->
-                        assertTrue(
-                                api.events.stream().anyMatch(event -> event.contains(text)),
-                                text + " is not in " + api.events));
+        eventually(() ->
+                assertTrue(
+                        api.events.stream().anyMatch(event -> event.contains(text)),
+                        text + " is not in " + api.events));
     }
 
     List<String> mounts() throws IOException {

@@ -26,10 +26,9 @@ final class StorageVolumeTest {
     private static List<Long> delayMillis(Pod pod) {
         var backoff = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(30));
         return Stream.of(0, 59, 60, 61)
-                .map(
-                        seconds ->
-                                StorageVolume.retryDelay(pod, Duration.ofSeconds(seconds), backoff)
-                                        .toMillis())
+                .map(seconds ->
+                        StorageVolume.retryDelay(pod, Duration.ofSeconds(seconds), backoff)
+                                .toMillis())
                 .toList();
     }
 }

@@ -104,15 +104,11 @@ final class UnstagingScenarios implements AutoCloseable {
         node.mount(pod);
         driver.hanging.add(Csi.NodeUnpublishVolumeRequest.class);
         var teardown =
-                new FutureTask<>(
-                        () ->
-                                assertThrows(
-                                        VolumeException.class, () -> node.volumes.tearDown("a")));
+                new FutureTask<>(() ->
+                        assertThrows(VolumeException.class, () -> node.volumes.tearDown("a")));
         Thread.startVirtualThread(teardown);
-        StorageNode.eventually(
-                () ->
-                        assertEquals(
-                                1, driver.requests(Csi.NodeUnpublishVolumeRequest.class).size()));
+        StorageNode.eventually(() ->
+                assertEquals(1, driver.requests(Csi.NodeUnpublishVolumeRequest.class).size()));
         driver.failing.put(Csi.NodeUnpublishVolumeRequest.class, Status.INTERNAL);
 
         assertEquals(Staging.UNMOUNTED, node.volumes.unstage("a"));

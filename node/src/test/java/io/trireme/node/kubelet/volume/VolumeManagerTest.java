@@ -65,11 +65,8 @@ final class VolumeManagerTest {
 
     private static List<String> names(Path directory) throws IOException {
         try (var entries = Files.list(directory)) {
-            return entries.map(
-                            entry ->
-                                    entry.getFileName()
-                                            .toString()
-                                            .replaceAll("\\.\\.\\d.*", "..VERSION"))
+            return entries.map(entry ->
+                            entry.getFileName().toString().replaceAll("\\.\\.\\d.*", "..VERSION"))
                     .sorted()
                     .toList();
         }
@@ -120,9 +117,9 @@ final class VolumeManagerTest {
                         "u",
                         CONFIG.formatted(
                                 """
-            ,`optional`:true,`defaultMode`:256,`items`:[{`key`:`a`,`path`:`./x//y`},
-            {`key`:`a`,`path`:`z`,`mode`:511},{`key`:`none`,`path`:`none`}]
-            """));
+                                ,`optional`:true,`defaultMode`:256,`items`:[{`key`:`a`,`path`:`./x//y`},
+                                {`key`:`a`,`path`:`z`,`mode`:511},{`key`:`none`,`path`:`none`}]
+                                """));
         volumes.setUp(pod);
         assertEquals(List.of("..VERSION", "..data"), names(config));
 
@@ -162,18 +159,18 @@ final class VolumeManagerTest {
             quoteCharacter = '~',
             textBlock =
                     """
-        `configMap`:{`name`:`y`} | configmap "y" not found
-        `configMap`:{`name`:`c`,`items`:[{`key`:`x`,`path`:`x`}]} | configmap references non-existent config key: x
-        `configMap`:{`name`:`c`,`items`:[{`key`:`a`,`path`:`a/../../x`}]} | invalid path: must not contain '..': a/../../x
-        `configMap`:{`name`:`c`,`items`:[{`key`:`a`,`path`:`./..data`}]} | invalid path: must not start with '..': ./..data
-        `iscsi`:{`iqn`:`x`} | volume type iscsi is not supported yet
-        `emptyDir`:{`medium`:`HugePages`} | medium "HugePages" matches 0 of the pod's huge page sizes, and must match one
-        `emptyDir`:{`medium`:`Tape`} | storage medium "Tape" is not supported yet
-        `hostPath`:{`path`:`/dev/null`,`type`:`Directory`} | hostPath type check failed: /dev/null is not a directory
-        `hostPath`:{`path`:`/dev/null`,`type`:`FileOrCreate`} | hostPath type check failed: /dev/null is not a file
-        `hostPath`:{`path`:`/dev/null`,`type`:`Socket`} | hostPath type check failed: /dev/null is not a socket file
-        `hostPath`:{`path`:`/dev/null`,`type`:`BlockDevice`} | hostPath type check failed: /dev/null is not a block device
-        """)
+                    `configMap`:{`name`:`y`} | configmap "y" not found
+                    `configMap`:{`name`:`c`,`items`:[{`key`:`x`,`path`:`x`}]} | configmap references non-existent config key: x
+                    `configMap`:{`name`:`c`,`items`:[{`key`:`a`,`path`:`a/../../x`}]} | invalid path: must not contain '..': a/../../x
+                    `configMap`:{`name`:`c`,`items`:[{`key`:`a`,`path`:`./..data`}]} | invalid path: must not start with '..': ./..data
+                    `iscsi`:{`iqn`:`x`} | volume type iscsi is not supported yet
+                    `emptyDir`:{`medium`:`HugePages`} | medium "HugePages" matches 0 of the pod's huge page sizes, and must match one
+                    `emptyDir`:{`medium`:`Tape`} | storage medium "Tape" is not supported yet
+                    `hostPath`:{`path`:`/dev/null`,`type`:`Directory`} | hostPath type check failed: /dev/null is not a directory
+                    `hostPath`:{`path`:`/dev/null`,`type`:`FileOrCreate`} | hostPath type check failed: /dev/null is not a file
+                    `hostPath`:{`path`:`/dev/null`,`type`:`Socket`} | hostPath type check failed: /dev/null is not a socket file
+                    `hostPath`:{`path`:`/dev/null`,`type`:`BlockDevice`} | hostPath type check failed: /dev/null is not a block device
+                    """)
     void failureHasTheKubeletsTextAndOtherVolumesAreSetUp(String source, String problem)
             throws Exception {
         node.put(ConfigMap.class, "c", "`data`:{`a`:`1`}");
@@ -194,14 +191,14 @@ final class VolumeManagerTest {
                 FakeNode.pod(
                         "u",
                         """
-            `volumes`:[{`name`:`d`,`hostPath`:{`path`:`ROOT/a/b`,`type`:`DirectoryOrCreate`}},
-              {`name`:`f`,`hostPath`:{`path`:`ROOT/a/f`,`type`:`FileOrCreate`}},
-              {`name`:`n`,`hostPath`:{`path`:`/dev/null`,`type`:`CharDevice`}},
-              {`name`:`i`,`image`:{`reference`:`x`}},{`name`:`v`,`configMap`:{`name`:`c`,`optional`:true}}],
-            `containers`:[{`name`:`c`,`volumeMounts`:[{`name`:`i`,`mountPath`:`/i`},{`name`:`v`,`mountPath`:`v`},
-              {`name`:`d`,`mountPath`:`/d`,`mountPropagation`:`Bidirectional`},
-              {`name`:`f`,`mountPath`:`/f`,`readOnly`:true,`recursiveReadOnly`:`Enabled`}]}]
-            """
+                        `volumes`:[{`name`:`d`,`hostPath`:{`path`:`ROOT/a/b`,`type`:`DirectoryOrCreate`}},
+                          {`name`:`f`,`hostPath`:{`path`:`ROOT/a/f`,`type`:`FileOrCreate`}},
+                          {`name`:`n`,`hostPath`:{`path`:`/dev/null`,`type`:`CharDevice`}},
+                          {`name`:`i`,`image`:{`reference`:`x`}},{`name`:`v`,`configMap`:{`name`:`c`,`optional`:true}}],
+                        `containers`:[{`name`:`c`,`volumeMounts`:[{`name`:`i`,`mountPath`:`/i`},{`name`:`v`,`mountPath`:`v`},
+                          {`name`:`d`,`mountPath`:`/d`,`mountPropagation`:`Bidirectional`},
+                          {`name`:`f`,`mountPath`:`/f`,`readOnly`:true,`recursiveReadOnly`:`Enabled`}]}]
+                        """
                                 .replace("ROOT", root.toString()));
 
         volumes.setUp(pod);
@@ -233,10 +230,10 @@ final class VolumeManagerTest {
             quoteCharacter = '~',
             textBlock =
                     """
-        $(UP)/x | unable to provision SubPath `../x`: must not contain '..'
-        $(ABS) | error SubPath `/tmp` must not be an absolute path
-        $(NONE)/$(EMPTY) | missing value for EMPTY, NONE
-        """)
+                    $(UP)/x | unable to provision SubPath `../x`: must not contain '..'
+                    $(ABS) | error SubPath `/tmp` must not be an absolute path
+                    $(NONE)/$(EMPTY) | missing value for EMPTY, NONE
+                    """)
     void expandedSubPathIsValidated(String expression, String message) {
         var mount = new VolumeMount();
         mount.setSubPathExpr(expression);
@@ -257,9 +254,9 @@ final class VolumeManagerTest {
                 FakeNode.pod(
                         "u",
                         """
-            `initContainers`:[{`restartPolicy`:`Always`,`resources`:{`limits`:{`memory`:`1k`}}}],
-            `containers`:[{`resources`:{`limits`:{`memory`:`2k`}}}]
-            """);
+                        `initContainers`:[{`restartPolicy`:`Always`,`resources`:{`limits`:{`memory`:`1k`}}}],
+                        `containers`:[{`resources`:{`limits`:{`memory`:`2k`}}}]
+                        """);
 
         assertEquals(3000, MemoryVolumeSize.bytes(limited, unlimited, FakeNode.ALLOCATABLE));
         assertEquals(

@@ -41,14 +41,12 @@ final class VolumeMountsIT {
         new Commands().run(argv, "", Duration.ofMinutes(3));
         return Scenarios.all().stream()
                 .map(scenario -> scenario.getName())
-                .map(
-                        name ->
-                                DynamicTest.dynamicTest(
-                                        name,
-                                        () ->
-                                                assertEquals(
-                                                        "passed",
-                                                        Files.readString(
-                                                                root.resolve(name + ".result")))));
+                .map(name ->
+                        DynamicTest.dynamicTest(
+                                name,
+                                () ->
+                                        assertEquals(
+                                                "passed",
+                                                Files.readString(root.resolve(name + ".result")))));
     }
 }

@@ -121,10 +121,8 @@ final class PodActionsTest {
                         null);
         actions = new PodActions(parts, null, tasks, new Wakeup());
         node.objects.track(pod);
-        await().until(
-                        () ->
-                                context.informers().unsynced().isEmpty()
-                                        && !node.changedPods.isEmpty());
+        await().until(() ->
+                context.informers().unsynced().isEmpty() && !node.changedPods.isEmpty());
     }
 
     @AfterEach

@@ -222,10 +222,9 @@ final class PodWorkersTest {
                         () -> reporter.node().getStatus(),
                         found ->
                                 found.getConditions().stream()
-                                        .anyMatch(
-                                                one ->
-                                                        one.getType().equals(type)
-                                                                && one.getStatus().equals(status)));
+                                        .anyMatch(one ->
+                                                one.getType().equals(type)
+                                                        && one.getStatus().equals(status)));
     }
 
     /** The node lifecycle controller does that when the node misses its heartbeats. */
@@ -236,14 +235,13 @@ final class PodWorkersTest {
         Pod pod = awaitPod("web", PodStates::ready);
         Thread test = Thread.currentThread();
         var rejections = new AtomicInteger(2);
-        node.server.intercept(
-                call -> {
-                    if (Thread.currentThread() != test
-                            && call.pathAndQuery().contains("/pods/web/status")
-                            && rejections.getAndDecrement() > 0) {
-                        throw new ApiClientException(ApiStatus.tooManyRequests("busy"));
-                    }
-                });
+        node.server.intercept(call -> {
+            if (Thread.currentThread() != test
+                    && call.pathAndQuery().contains("/pods/web/status")
+                    && rejections.getAndDecrement() > 0) {
+                throw new ApiClientException(ApiStatus.tooManyRequests("busy"));
+            }
+        });
         PodStates.condition(pod, "Ready").orElseThrow().setStatus("False");
 
         var _ =
@@ -282,11 +280,10 @@ final class PodWorkersTest {
         start();
         create("web", "Burstable");
         awaitPod("web", pod -> pod.getStatus().getPodIP() != null);
-        await().until(
-                        () -> {
-                            wake.get().run();
-                            return questions.get() > 3;
-                        });
+        await().until(() -> {
+            wake.get().run();
+            return questions.get() > 3;
+        });
         assertEquals(0, runtime.containerCount());
 
         open.set(true);
@@ -343,7 +340,8 @@ final class PodWorkersTest {
                             Pod.class,
                             """
                             {`metadata`:{`namespace`:`ns`,`name`:`%1$s`},`status`:{`phase`:`Pending`},
-                             `spec`:{`nodeName`:`n1`,`restartPolicy`:`%1$s`,`containers`:[{`name`:`a`,`image`:`app:1`}]}}"""
+                             `spec`:{`nodeName`:`n1`,`restartPolicy`:`%1$s`,`containers`:[{`name`:`a`,`image`:`app:1`}]}}\
+                            """
                                     .formatted(policy)));
             awaitPod(policy, PodStates::ready);
         }
@@ -446,11 +444,10 @@ final class PodWorkersTest {
                 "TerminationByKubelet",
                 PodStates.condition(failed, "DisruptionTarget").orElseThrow().getReason());
         assertEquals(List.of("start web/a", "stop web/a 5s"), runtime.calls);
-        await().until(
-                        () ->
-                                runtime.containerCount() == 0
-                                        && files("log/pods").isEmpty()
-                                        && files("log/containers").isEmpty());
+        await().until(() ->
+                runtime.containerCount() == 0
+                        && files("log/pods").isEmpty()
+                        && files("log/containers").isEmpty());
         assertEquals(List.of(), workers.control().activePods());
     }
 
@@ -469,13 +466,9 @@ final class PodWorkersTest {
         assertTrue(
                 workers.control().terminate(pod, Termination.underPressure("low", Duration.ZERO)));
 
-        await().until(
-                        () ->
-                                node.events.stream()
-                                        .anyMatch(
-                                                event ->
-                                                        event.matches(
-                                                                ".*FailedUnmount.*absent.io.*")));
+        await().until(() ->
+                node.events.stream()
+                        .anyMatch(event -> event.matches(".*FailedUnmount.*absent.io.*")));
         assertEquals(List.of(), workers.control().activePods());
         assertTrue(Files.notExists(scratch));
         assertEquals(0, runtime.containerCount());
@@ -494,12 +487,8 @@ final class PodWorkersTest {
         workers.fence().prepare(lease).run();
 
         assertTrue(workers.control().terminate(pod, Termination.forShutdown(Duration.ZERO)));
-        await().until(
-                        () ->
-                                node.events.stream()
-                                                .filter(event -> event.contains("FailedUnmount"))
-                                                .count()
-                                        > 1);
+        await().until(() ->
+                node.events.stream().filter(event -> event.contains("FailedUnmount")).count() > 1);
         assertEquals(
                 "Running",
                 PodStates.phase(
@@ -522,8 +511,9 @@ final class PodWorkersTest {
         return Files.writeString(
                 Files.createDirectories(records).resolve("pv.json"),
                 """
-    {"driver": "absent.io", "handle": "h", "name": "pv", "inline": false,
-     "block": false, "attached": false, "published": true}""");
+                {"driver": "absent.io", "handle": "h", "name": "pv", "inline": false,
+                 "block": false, "attached": false, "published": true}\
+                """);
     }
 
     @Test
@@ -541,10 +531,9 @@ final class PodWorkersTest {
                 status.getAllocatable());
         reporter.update(_ -> new NodeState(new TreeSet<>(Set.of("MemoryPressure")), false));
         awaitCondition("MemoryPressure", "True");
-        await().until(
-                        () ->
-                                node.events.contains(
-                                        "Normal NodeHasInsufficientMemory: Node n1 status is now: NodeHasInsufficientMemory"));
+        await().until(() ->
+                node.events.contains(
+                        "Normal NodeHasInsufficientMemory: Node n1 status is now: NodeHasInsufficientMemory"));
 
         create("best-effort", "BestEffort");
         create("burstable", "Burstable");
@@ -608,7 +597,8 @@ final class PodWorkersTest {
                                     {`metadata`:{`namespace`:`ns`,`name`:`web`},`status`:{`phase`:`Pending`},
                                      `spec`:{`nodeName`:`n1`,`resourceClaims`:[{`name`:`r`,`resourceClaimName`:`c`}],
                                       `containers`:[{`name`:`a`,`image`:`app:1`,`resources`:{
-                                       `limits`:{`test.io/nic`:`1`},`claims`:[{`name`:`r`}]}}]}}"""));
+                                       `limits`:{`test.io/nic`:`1`},`claims`:[{`name`:`r`}]}}]}}\
+                                    """));
             node.server.add(TestDraDriver.claim("c", "gpu0", pod.getMetadata().getUid()));
             awaitPod("web", PodStates::ready);
             assertEquals("/dev/a", runtime.created.getFirst().getDevices(0).getHostPath());
@@ -653,7 +643,8 @@ final class PodWorkersTest {
                                     """
                                     {`metadata`:{`namespace`:`ns`,`name`:`web`},`status`:{`phase`:`Pending`},
                                      `spec`:{`nodeName`:`n1`,`resourceClaims`:[{`name`:`r`,`resourceClaimName`:`c`}],
-                                      `containers`:[{`name`:`a`,`image`:`app:1`,`resources`:{`claims`:[{`name`:`r`}]}}]}}"""));
+                                      `containers`:[{`name`:`a`,`image`:`app:1`,`resources`:{`claims`:[{`name`:`r`}]}}]}}\
+                                    """));
             node.server.add(TestDraDriver.claim("c", "gpu0", pod.getMetadata().getUid()));
             await().until(() -> node.events.toString().contains("FailedCreatePodSandBox"));
             driver.error = "busy";
@@ -766,11 +757,10 @@ final class PodWorkersTest {
         assertTrue(node.client.resource(Node.class).delete(reporter.node()));
 
         await().during(Duration.ofMillis(300))
-                .until(
-                        () -> {
-                            reporter.wake();
-                            return node.server.stored(Node.class).isEmpty() == external;
-                        });
+                .until(() -> {
+                    reporter.wake();
+                    return node.server.stored(Node.class).isEmpty() == external;
+                });
     }
 
     @Test
@@ -799,9 +789,10 @@ final class PodWorkersTest {
                 FakeNode.parse(
                         Pod.class,
                         """
-                {`metadata`:{`namespace`:`ns`,`name`:`wide`},`status`:{`phase`:`Pending`},
-                 `spec`:{`nodeName`:`n1`,`priority`:2000001000,`priorityClassName`:`system-node-critical`,
-                  `containers`:[{`name`:`a`,`image`:`app:1`,`resources`:{`requests`:{`cpu`:`1`}}}%s]}}"""
+                        {`metadata`:{`namespace`:`ns`,`name`:`wide`},`status`:{`phase`:`Pending`},
+                         `spec`:{`nodeName`:`n1`,`priority`:2000001000,`priorityClassName`:`system-node-critical`,
+                          `containers`:[{`name`:`a`,`image`:`app:1`,`resources`:{`requests`:{`cpu`:`1`}}}%s]}}\
+                        """
                                 .formatted(more)));
 
         assertEquals("PodTooLarge", awaitPod("wide", PodStates::finished).getStatus().getReason());
@@ -855,11 +846,10 @@ final class PodWorkersTest {
         var _ = node.client.resource(Node.class).updateStatus(stored);
         start();
 
-        await().until(
-                        () ->
-                                awaitCondition("SandboxUnavailable", "True")
-                                        .toString()
-                                        .contains("cannot create a pod's cgroup"));
+        await().until(() ->
+                awaitCondition("SandboxUnavailable", "True")
+                        .toString()
+                        .contains("cannot create a pod's cgroup"));
     }
 
     @Test
@@ -884,14 +874,12 @@ final class PodWorkersTest {
                         Pod.class,
                         """
                         {`metadata`:{`namespace`:`ns`,`name`:`wide`,`annotations`:{`a`:`b`}},`status`:{`phase`:`Pending`},
-                         `spec`:{`nodeName`:`n1`,`containers`:[%s]}}"""
+                         `spec`:{`nodeName`:`n1`,`containers`:[%s]}}\
+                        """
                                 .formatted(
                                         IntStream.range(0, 257)
-                                                .mapToObj(
-                                                        i ->
-                                                                "{`name`:`c"
-                                                                        + i
-                                                                        + "`,`image`:`app:1`}")
+                                                .mapToObj(i ->
+                                                        "{`name`:`c" + i + "`,`image`:`app:1`}")
                                                 .collect(Collectors.joining(",")))));
         Pod rejected = awaitPod("wide", PodStates::finished);
         assertEquals("PodTooLarge", rejected.getStatus().getReason());

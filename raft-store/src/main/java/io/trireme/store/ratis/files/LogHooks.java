@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The calls from Ratis 3.3's log to {@link DurableLog}. Ratis has no extension point between a
- * file operation and its acknowledgement, so three private fields are replaced by reflection.
+ * The calls from Ratis 3.3's log to {@link DurableLog}. Ratis has no extension point between a file
+ * operation and its acknowledgement, so three private fields are replaced by reflection.
  */
 final class LogHooks {
     private final DurableLog durable;

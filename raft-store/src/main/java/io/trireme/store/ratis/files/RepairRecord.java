@@ -61,15 +61,15 @@ public record RepairRecord(
         folder.writeDurably(
                 FILE,
                 """
-            stage=%s
-            started=%s
-            member=%s
-            address=%s
-            client-url=%s
-            learner=%s
-            operator-changes=%s
-            peers=%s
-            """
+                stage=%s
+                started=%s
+                member=%s
+                address=%s
+                client-url=%s
+                learner=%s
+                operator-changes=%s
+                peers=%s
+                """
                         .formatted(
                                 stage,
                                 started,

@@ -18,12 +18,10 @@ public final class RepairableFault {
     /** Whether the member's state fails a checksum, or differs from the majority's. */
     public static boolean isDamagedState(Throwable fault) {
         return Stream.iterate(fault, Objects::nonNull, Throwable::getCause)
-                .anyMatch(
-                        cause ->
-                                cause instanceof MemberDiffersException
-                                        || (cause instanceof RocksDBException e
-                                                && e.getStatus() != null
-                                                && e.getStatus().getCode()
-                                                        == Status.Code.Corruption));
+                .anyMatch(cause ->
+                        cause instanceof MemberDiffersException
+                                || (cause instanceof RocksDBException e
+                                        && e.getStatus() != null
+                                        && e.getStatus().getCode() == Status.Code.Corruption));
     }
 }

@@ -25,11 +25,10 @@ record StopReasons(StoreConfig config) {
                 .findFirst()
                 .map(this::replaced)
                 .or(() -> having(Peer.ORIGINAL, findings).stream().findFirst().map(this::cloned))
-                .or(
-                        () ->
-                                forked.size() > voters / 2
-                                        ? Optional.of(forked(String.join(" and ", forked)))
-                                        : Optional.empty());
+                .or(() ->
+                        forked.size() > voters / 2
+                                ? Optional.of(forked(String.join(" and ", forked)))
+                                : Optional.empty());
     }
 
     private static List<Member> having(Peer peer, List<Finding> findings) {

@@ -149,11 +149,10 @@ public final class GroupCommit {
             throw new GroupMismatchException("the entry is for another cluster");
         }
         return submit(server, request)
-                .thenApply(
-                        reply ->
-                                reply.isSuccess() && reply.getMessage().size() > groupBytesMax
-                                        ? success(request, Message.EMPTY, reply)
-                                        : reply);
+                .thenApply(reply ->
+                        reply.isSuccess() && reply.getMessage().size() > groupBytesMax
+                                ? success(request, Message.EMPTY, reply)
+                                : reply);
     }
 
     private static RaftClientReply success(
@@ -220,12 +219,11 @@ public final class GroupCommit {
         long sizeBytes = sent.stream().mapToLong(Proposal::sizeBytes).sum();
         var _ =
                 Deadlines.limit(ask(server, sent), limitNanos(sizeBytes))
-                        .whenComplete(
-                                (reply, failure) -> {
-                                    boolean committed = failure == null && reply.isSuccess();
-                                    sendNext(server, committed ? sent : List.of(), begun);
-                                    answer(server, sent, reply, failure);
-                                });
+                        .whenComplete((reply, failure) -> {
+                            boolean committed = failure == null && reply.isSuccess();
+                            sendNext(server, committed ? sent : List.of(), begun);
+                            answer(server, sent, reply, failure);
+                        });
     }
 
     private long limitNanos(long sizeBytes) {

@@ -38,16 +38,14 @@ public final class PreVote {
         var answer = new CompletableFuture<TermIndex>();
         Thread.ofVirtual()
                 .name("store-" + own.server().getId() + "-asks-" + member)
-                .start(
-                        () -> {
-                            try {
-                                answer.complete(
-                                        lastEntry(
-                                                own.server().getServerRpc().requestVote(request)));
-                            } catch (IOException | RuntimeException e) {
-                                answer.completeExceptionally(e);
-                            }
-                        });
+                .start(() -> {
+                    try {
+                        answer.complete(
+                                lastEntry(own.server().getServerRpc().requestVote(request)));
+                    } catch (IOException | RuntimeException e) {
+                        answer.completeExceptionally(e);
+                    }
+                });
         return answer;
     }
 

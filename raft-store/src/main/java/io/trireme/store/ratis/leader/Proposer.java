@@ -187,13 +187,12 @@ public final class Proposer implements AutoCloseable {
     private void deliverApart(Batch first) {
         ByThreadKind.newThread()
                 .name("store-proposal-" + first.entry().sequence())
-                .start(
-                        () -> {
-                            Optional<Batch> next = Optional.of(first);
-                            while (next.isPresent()) {
-                                next = deliver(next.get());
-                            }
-                        });
+                .start(() -> {
+                    Optional<Batch> next = Optional.of(first);
+                    while (next.isPresent()) {
+                        next = deliver(next.get());
+                    }
+                });
     }
 
     /** Delivers a batch, answers its calls, and says what goes next. */

@@ -132,14 +132,13 @@ public final class ReadIndex {
     private void askApart(Question first) {
         ByThreadKind.newThread()
                 .name("store-read-index")
-                .start(
-                        () -> {
-                            Optional<Question> question = Optional.of(first);
-                            while (question.isPresent()) {
-                                ask(question.get());
-                                question = takeNext();
-                            }
-                        });
+                .start(() -> {
+                    Optional<Question> question = Optional.of(first);
+                    while (question.isPresent()) {
+                        ask(question.get());
+                        question = takeNext();
+                    }
+                });
     }
 
     /** Asks until the question is answered or its time is over. */

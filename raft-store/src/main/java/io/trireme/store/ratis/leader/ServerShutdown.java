@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * The close of a Ratis server. Ratis 3.3 waits until its apply thread has reached the commit
- * index. If that thread fails meanwhile, it spins and the close never returns.
+ * The close of a Ratis server. Ratis 3.3 waits until its apply thread has reached the commit index.
+ * If that thread fails meanwhile, it spins and the close never returns.
  */
 public final class ServerShutdown {
     private static final Logger LOG = LoggerFactory.getLogger(ServerShutdown.class);

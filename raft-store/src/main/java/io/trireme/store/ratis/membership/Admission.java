@@ -144,11 +144,10 @@ public final class Admission {
         }
         return new FirstStart.Holding(
                 members.stream()
-                        .filter(
-                                one ->
-                                        leads
-                                                ? one.getId().equals(peer.getId())
-                                                : one.getId().toByteString().equals(leader))
+                        .filter(one ->
+                                leads
+                                        ? one.getId().equals(peer.getId())
+                                        : one.getId().toByteString().equals(leader))
                         .filter(one -> !isSelf(one))
                         .findFirst(),
                 leads);

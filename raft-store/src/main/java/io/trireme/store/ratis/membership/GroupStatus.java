@@ -246,12 +246,11 @@ public final class GroupStatus {
             matches.put(own.server().getId().toString(), applied);
         }
         return peers(division().getRaftConf()).stream()
-                .map(
-                        peer ->
-                                new StoreStatus.Peer(
-                                        peer.getId().toString(),
-                                        peer.getAddress(),
-                                        Optional.ofNullable(matches.get(peer.getId().toString()))))
+                .map(peer ->
+                        new StoreStatus.Peer(
+                                peer.getId().toString(),
+                                peer.getAddress(),
+                                Optional.ofNullable(matches.get(peer.getId().toString()))))
                 .toList();
     }
 

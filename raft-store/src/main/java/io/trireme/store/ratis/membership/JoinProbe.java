@@ -55,10 +55,9 @@ sealed interface JoinProbe {
      */
     private static boolean follows(GroupInfoReply reply, Optional<RaftPeer> leader) {
         RaftPeerProto followed = reply.getRoleInfoProto().getFollowerInfo().getLeaderInfo().getId();
-        return leader.filter(
-                        peer ->
-                                peer.getId().toByteString().equals(followed.getId())
-                                        && peer.getAddress().equals(followed.getAddress()))
+        return leader.filter(peer ->
+                        peer.getId().toByteString().equals(followed.getId())
+                                && peer.getAddress().equals(followed.getAddress()))
                 .isPresent();
     }
 }

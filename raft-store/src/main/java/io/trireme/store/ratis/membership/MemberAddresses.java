@@ -166,11 +166,8 @@ public final class MemberAddresses implements AutoCloseable {
         // The others need no quorum of their own for a move that has already happened.
         List<Member> actual =
                 members.stream()
-                        .map(
-                                member ->
-                                        moved && member.id().equals(self)
-                                                ? update.moved(member)
-                                                : member)
+                        .map(member ->
+                                moved && member.id().equals(self) ? update.moved(member) : member)
                         .toList();
         var view = new GroupView(id, actual, silent(members), Map.of());
         List<Member> next;
@@ -213,10 +210,8 @@ public final class MemberAddresses implements AutoCloseable {
                 view.voters().stream()
                         .filter(member -> !member.id().equals(self) && view.answers(member))
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new IOException(
-                                                "no other voting member can take over leadership"));
+                        .orElseThrow(() ->
+                                new IOException("no other voting member can take over leadership"));
         send(
                 addresses.get(self),
                 Calls.TRANSFER_LEADERSHIP,

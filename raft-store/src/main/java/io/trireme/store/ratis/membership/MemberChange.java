@@ -194,12 +194,10 @@ sealed interface MemberChange {
         return group.members().stream()
                 .filter(member -> member.address().equals(address))
                 .findFirst()
-                .map(
-                        member ->
-                                new Denied(
-                                        Refusal.ADDRESS_IN_USE,
-                                        "member %s has the address %s"
-                                                .formatted(member.id(), address)));
+                .map(member ->
+                        new Denied(
+                                Refusal.ADDRESS_IN_USE,
+                                "member %s has the address %s".formatted(member.id(), address)));
     }
 
     private static Denied missing(String id) {

@@ -27,8 +27,8 @@ import java.util.function.Supplier;
 
 /**
  * Lets a leader take a change of members only if they are still those that it was planned on, to
- * the last field. Ratis 3.3 compares their ids, so that one who planned before another's change
- * of an address would write the old one back.
+ * the last field. Ratis 3.3 compares their ids, so that one who planned before another's change of
+ * an address would write the old one back.
  *
  * <p>A change is compared and handed on before the next is looked at: Ratis takes it later, on a
  * thread of its own, and would take a second one that was compared with the same members when the
@@ -154,14 +154,13 @@ public final class MemberChangeGuard {
 
     private static List<Whole> whole(Collection<RaftPeer> peers) {
         return peers.stream()
-                .map(
-                        peer ->
-                                new Whole(
-                                        peer.getId().toString(),
-                                        peer.getAddress(),
-                                        peer.getPriority(),
-                                        // From the wire an address that is missing is empty.
-                                        requireNonNullElse(peer.getDataStreamAddress(), "")))
+                .map(peer ->
+                        new Whole(
+                                peer.getId().toString(),
+                                peer.getAddress(),
+                                peer.getPriority(),
+                                // From the wire an address that is missing is empty.
+                                requireNonNullElse(peer.getDataStreamAddress(), "")))
                 .sorted(comparing(Whole::id))
                 .toList();
     }

@@ -25,10 +25,9 @@ final class PeerFailure {
                 .flatMap(cause -> known(cause, root).stream())
                 .findFirst()
                 // Who refuses a certificate may just hang up.
-                .orElseGet(
-                        () ->
-                                "connected but got no response (%s); check that both certificates are from the same CA and that both clocks are correct"
-                                        .formatted(root));
+                .orElseGet(() ->
+                        "connected but got no response (%s); check that both certificates are from the same CA and that both clocks are correct"
+                                .formatted(root));
     }
 
     private static Optional<String> known(Throwable cause, Throwable root) {

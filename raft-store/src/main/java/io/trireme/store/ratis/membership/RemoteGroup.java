@@ -64,12 +64,11 @@ public final class RemoteGroup implements AutoCloseable {
                 new GroupAdmin(PeerProtocol.groupId(config), peers, config.timeouts().attempt());
         addresses.addAll(known);
         config.peers()
-                .forEach(
-                        (id, address) -> {
-                            if (!id.equals(config.self())) {
-                                addresses.add(address.getHostString() + ":" + address.getPort());
-                            }
-                        });
+                .forEach((id, address) -> {
+                    if (!id.equals(config.self())) {
+                        addresses.add(address.getHostString() + ":" + address.getPort());
+                    }
+                });
     }
 
     /** A leader and its description of the group. */
@@ -77,11 +76,10 @@ public final class RemoteGroup implements AutoCloseable {
         static Optional<Leader> among(List<GroupInfoReply> replies) {
             return replies.stream()
                     .filter(RemoteGroup::leads)
-                    .flatMap(
-                            reply ->
-                                    membersOf(reply).stream()
-                                            .filter(peer -> peer.getId().equals(sender(reply)))
-                                            .map(peer -> new Leader(peer, reply)))
+                    .flatMap(reply ->
+                            membersOf(reply).stream()
+                                    .filter(peer -> peer.getId().equals(sender(reply)))
+                                    .map(peer -> new Leader(peer, reply)))
                     .findFirst();
         }
 
@@ -145,12 +143,10 @@ public final class RemoteGroup implements AutoCloseable {
                     }
                 }
                 Futures.getUnchecked(calls.take())
-                        .ifPresent(
-                                reply -> {
-                                    replies.add(reply);
-                                    membersOf(reply)
-                                            .forEach(peer -> addresses.add(peer.getAddress()));
-                                });
+                        .ifPresent(reply -> {
+                            replies.add(reply);
+                            membersOf(reply).forEach(peer -> addresses.add(peer.getAddress()));
+                        });
             }
             return replies;
         } finally {
@@ -167,13 +163,12 @@ public final class RemoteGroup implements AutoCloseable {
         return member.getId().equals(id)
                 || describe(member.getAddress())
                         .filter(reply -> sender(reply).equals(member.getId()))
-                        .map(
-                                reply ->
-                                        reply.getRoleInfoProto()
-                                                .getFollowerInfo()
-                                                .getLeaderInfo()
-                                                .getId()
-                                                .getId())
+                        .map(reply ->
+                                reply.getRoleInfoProto()
+                                        .getFollowerInfo()
+                                        .getLeaderInfo()
+                                        .getId()
+                                        .getId())
                         .equals(Optional.of(id.toByteString()));
     }
 

@@ -56,65 +56,56 @@ public final class RepairSteps {
     public Optional<String> leave(Instant now) throws IOException, InterruptedException, Abandoned {
         Optional<RepairRecord> begun =
                 RepairRecord.find(folder).filter(RepairRecord::precedesStart);
-        return step(
-                (leader, view) -> {
-                    boolean listed = view.find(config.self()).isPresent();
-                    boolean heard =
-                            leader.findSilence(config.self())
-                                    .filter(time -> !listed || time.compareTo(silence) <= 0)
-                                    .isPresent();
-                    Optional<Members.Member> own =
-                            view.find(config.self())
-                                    .map(one -> withOwnRole(one, storedMembers(), leader.changes()))
-                                    .or(
-                                            () ->
-                                                    findRemovedByRepair(
-                                                            config.self(),
-                                                            storedMembers(),
-                                                            leader.changes()));
-                    boolean ownRemoval =
-                            begun.map(repair -> isUndisturbed(repair, leader))
-                                    .orElse(own.isPresent());
-                    RepairPlan plan = RepairPlan.leave(view, config.self(), heard, ownRemoval);
-                    boolean unrecorded = !listed && ownRemoval && begun.isEmpty();
-                    if (!(plan instanceof RepairPlan.Change) && !unrecorded) {
-                        return plan;
-                    }
-                    try {
-                        new StartCheck(config.self(), folder, group).requireSameCluster(leader);
-                    } catch (IOException e) {
-                        return new RepairPlan.Wait("the leader does not commit: " + e.getMessage());
-                    }
-                    new RepairRecord(
-                                    begun.map(RepairRecord::stage)
-                                            .orElse(RepairRecord.Stage.REMOVING),
-                                    begun.map(RepairRecord::started).orElse(now),
-                                    begun.map(RepairRecord::member).or(() -> own).orElseThrow(),
-                                    leader.changes() % StoredPeers.CHANGE_STEP,
-                                    view.members().stream()
-                                            .filter(one -> !one.id().equals(config.self()))
-                                            .map(Members.Member::address)
-                                            .toList())
-                            .write(folder);
-                    return plan;
-                });
+        return step((leader, view) -> {
+            boolean listed = view.find(config.self()).isPresent();
+            boolean heard =
+                    leader.findSilence(config.self())
+                            .filter(time -> !listed || time.compareTo(silence) <= 0)
+                            .isPresent();
+            Optional<Members.Member> own =
+                    view.find(config.self())
+                            .map(one -> withOwnRole(one, storedMembers(), leader.changes()))
+                            .or(() ->
+                                    findRemovedByRepair(
+                                            config.self(), storedMembers(), leader.changes()));
+            boolean ownRemoval =
+                    begun.map(repair -> isUndisturbed(repair, leader)).orElse(own.isPresent());
+            RepairPlan plan = RepairPlan.leave(view, config.self(), heard, ownRemoval);
+            boolean unrecorded = !listed && ownRemoval && begun.isEmpty();
+            if (!(plan instanceof RepairPlan.Change) && !unrecorded) {
+                return plan;
+            }
+            try {
+                new StartCheck(config.self(), folder, group).requireSameCluster(leader);
+            } catch (IOException e) {
+                return new RepairPlan.Wait("the leader does not commit: " + e.getMessage());
+            }
+            new RepairRecord(
+                            begun.map(RepairRecord::stage).orElse(RepairRecord.Stage.REMOVING),
+                            begun.map(RepairRecord::started).orElse(now),
+                            begun.map(RepairRecord::member).or(() -> own).orElseThrow(),
+                            leader.changes() % StoredPeers.CHANGE_STEP,
+                            view.members().stream()
+                                    .filter(one -> !one.id().equals(config.self()))
+                                    .map(Members.Member::address)
+                                    .toList())
+                    .write(folder);
+            return plan;
+        });
     }
 
     /** Adds this running server as a learner, and waits until it has stored that membership. */
     public Optional<String> add(RepairRecord repair)
             throws IOException, InterruptedException, Abandoned {
 
-        return step(
-                (leader, view) -> {
-                    RepairPlan plan =
-                            RepairPlan.add(view, repair.member(), isUndisturbed(repair, leader));
-                    boolean copying =
-                            plan instanceof RepairPlan.Reached
-                                    && StoredPeers.read(log()).orElse(List.of()).stream()
-                                            .noneMatch(
-                                                    peer -> peer.getPriority() >= leader.changes());
-                    return copying ? new RepairPlan.Wait("the learner is catching up") : plan;
-                });
+        return step((leader, view) -> {
+            RepairPlan plan = RepairPlan.add(view, repair.member(), isUndisturbed(repair, leader));
+            boolean copying =
+                    plan instanceof RepairPlan.Reached
+                            && StoredPeers.read(log()).orElse(List.of()).stream()
+                                    .noneMatch(peer -> peer.getPriority() >= leader.changes());
+            return copying ? new RepairPlan.Wait("the learner is catching up") : plan;
+        });
     }
 
     public Optional<String> promote(RepairRecord repair)
@@ -129,10 +120,8 @@ public final class RepairSteps {
     static Members.Member withOwnRole(Members.Member listed, List<RaftPeer> stored, int changes) {
         boolean voter =
                 stored.stream()
-                        .filter(
-                                peer ->
-                                        (changes - peer.getPriority()) % StoredPeers.CHANGE_STEP
-                                                == 0)
+                        .filter(peer ->
+                                (changes - peer.getPriority()) % StoredPeers.CHANGE_STEP == 0)
                         .map(StoredPeers::member)
                         .anyMatch(one -> one.id().equals(listed.id()) && !one.learner());
         return new Members.Member(
@@ -199,14 +188,12 @@ public final class RepairSteps {
         InetSocketAddress own = config.peers().get(config.self());
         Optional<String> other =
                 leader.find(config.self())
-                        .or(
-                                () ->
-                                        findRemovedByRepair(
-                                                config.self(), storedMembers(), leader.changes()))
+                        .or(() ->
+                                findRemovedByRepair(
+                                        config.self(), storedMembers(), leader.changes()))
                         .map(Members.Member::address)
-                        .filter(
-                                address ->
-                                        !address.equals(own.getHostString() + ":" + own.getPort()))
+                        .filter(address ->
+                                !address.equals(own.getHostString() + ":" + own.getPort()))
                         .filter(address -> !NetUtils.createSocketAddr(address).equals(own));
         if (other.isPresent()) {
             throw new Abandoned(

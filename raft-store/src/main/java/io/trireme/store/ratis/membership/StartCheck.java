@@ -109,10 +109,9 @@ public final class StartCheck {
                 .map(RemoteGroup::membersOf)
                 .filter(members -> showsUnfinishedRepair(self, stored, members))
                 .findAny()
-                .map(
-                        _ ->
-                                "a self-repair of member %s began in another data directory since %s was last used"
-                                        .formatted(self, folder));
+                .map(_ ->
+                        "a self-repair of member %s began in another data directory since %s was last used"
+                                .formatted(self, folder));
     }
 
     /**
@@ -126,14 +125,10 @@ public final class StartCheck {
                         .map(StoredPeers::member)
                         .filter(one -> one.id().equals(self))
                         .findFirst()
-                        .map(
-                                listed ->
-                                        !RepairSteps.withOwnRole(listed, stored, changes)
-                                                .equals(listed))
-                        .orElseGet(
-                                () ->
-                                        RepairSteps.findRemovedByRepair(self, stored, changes)
-                                                .isPresent());
+                        .map(listed ->
+                                !RepairSteps.withOwnRole(listed, stored, changes).equals(listed))
+                        .orElseGet(() ->
+                                RepairSteps.findRemovedByRepair(self, stored, changes).isPresent());
     }
 
     private Optional<String> findUnknownDirectory(RemoteGroup.Leader leader, Enrollment enrollment)
@@ -163,13 +158,9 @@ public final class StartCheck {
 
     private static List<String> describe(List<RaftPeer> peers) {
         return peers.stream()
-                .map(
-                        peer ->
-                                "%s at %s (change %d)"
-                                        .formatted(
-                                                peer.getId(),
-                                                peer.getAddress(),
-                                                peer.getPriority()))
+                .map(peer ->
+                        "%s at %s (change %d)"
+                                .formatted(peer.getId(), peer.getAddress(), peer.getPriority()))
                 .sorted()
                 .toList();
     }
@@ -186,9 +177,8 @@ public final class StartCheck {
                 // Zero is also the value for a member that has reported nothing.
                 .filter(index -> index > Math.max(0, lastIndex))
                 .max(Long::compare)
-                .map(
-                        index ->
-                                "data directory %s was rolled back: its log ends at entry %d, but member %s had committed entry %d"
-                                        .formatted(folder, lastIndex, self, index));
+                .map(index ->
+                        "data directory %s was rolled back: its log ends at entry %d, but member %s had committed entry %d"
+                                .formatted(folder, lastIndex, self, index));
     }
 }

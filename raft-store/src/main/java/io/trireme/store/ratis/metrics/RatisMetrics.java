@@ -60,15 +60,12 @@ public final class RatisMetrics extends MetricRegistries {
     private StoreMetrics target(MetricRegistryInfo info) {
         String prefix = info.getPrefix();
         return targets.entrySet().stream()
-                .filter(
-                        entry ->
-                                prefix.equals(entry.getKey()) || startsWith(prefix, entry.getKey()))
+                .filter(entry ->
+                        prefix.equals(entry.getKey()) || startsWith(prefix, entry.getKey()))
                 .map(Map.Entry::getValue)
                 .findFirst()
-                .orElseGet(
-                        () ->
-                                new StoreMetrics(
-                                        new MetricRegistry(), () -> 0, () -> new DiskSpace(0, 0)));
+                .orElseGet(() ->
+                        new StoreMetrics(new MetricRegistry(), () -> 0, () -> new DiskSpace(0, 0)));
     }
 
     private static boolean startsWith(String prefix, String member) {

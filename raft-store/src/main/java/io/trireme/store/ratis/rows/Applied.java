@@ -24,11 +24,10 @@ public final class Applied {
     }
 
     public static Optional<TermIndex> decode(Optional<Bytes> row) {
-        return row.map(
-                bytes -> {
-                    ByteBuffer in = ByteBuffer.wrap(bytes.array());
-                    return TermIndex.valueOf(in.getLong(), in.getLong());
-                });
+        return row.map(bytes -> {
+            ByteBuffer in = ByteBuffer.wrap(bytes.array());
+            return TermIndex.valueOf(in.getLong(), in.getLong());
+        });
     }
 
     /** The last entry that the rows hold now. */

@@ -70,11 +70,10 @@ final class AppendGuard {
         elections.adjust(division, request.getInitializing());
         LogEntryProto last = request.getEntries(request.getEntriesCount() - 1);
         RaftLog log = division.getRaftLog();
-        return answer.thenCompose(
-                reply ->
-                        reply.getResult() == AppendResult.SUCCESS
-                                ? awaitFlush(log, TermIndex.valueOf(last), reply, System.nanoTime())
-                                : CompletableFuture.completedFuture(reply));
+        return answer.thenCompose(reply ->
+                reply.getResult() == AppendResult.SUCCESS
+                        ? awaitFlush(log, TermIndex.valueOf(last), reply, System.nanoTime())
+                        : CompletableFuture.completedFuture(reply));
     }
 
     /**

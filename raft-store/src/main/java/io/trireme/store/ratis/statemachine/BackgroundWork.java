@@ -139,14 +139,13 @@ final class BackgroundWork implements AutoCloseable {
         if (checkpointing.isDone()) {
             var asked = new CompletableFuture<Void>();
             checkpointing = asked;
-            run(
-                    () -> {
-                        try {
-                            checkpoint();
-                        } finally {
-                            asked.complete(null);
-                        }
-                    });
+            run(() -> {
+                try {
+                    checkpoint();
+                } finally {
+                    asked.complete(null);
+                }
+            });
         }
     }
 
@@ -157,11 +156,10 @@ final class BackgroundWork implements AutoCloseable {
      * @throws RejectedExecutionException if the member has stopped
      */
     Future<Boolean> replaceCheckpoints() {
-        return thread.submit(
-                () -> {
-                    checkpoint();
-                    return snapshots.keepNewest(1);
-                });
+        return thread.submit(() -> {
+            checkpoint();
+            return snapshots.keepNewest(1);
+        });
     }
 
     private void checkpoint() {
@@ -177,11 +175,10 @@ final class BackgroundWork implements AutoCloseable {
     /** Asks for the deletion of all that the floor gave up by the time it begins. */
     void deleteCompacted() {
         if (deletionAsked.compareAndSet(false, true)) {
-            run(
-                    () -> {
-                        deletionAsked.set(false);
-                        deleteInSteps();
-                    });
+            run(() -> {
+                deletionAsked.set(false);
+                deleteInSteps();
+            });
         }
     }
 

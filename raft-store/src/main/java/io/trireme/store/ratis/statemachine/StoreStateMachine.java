@@ -93,14 +93,13 @@ public final class StoreStateMachine extends BaseStateMachine {
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
             throws IOException {
         getLifeCycle()
-                .startAndTransition(
-                        () -> {
-                            super.initialize(server, group, storage);
-                            this.storage = storage;
-                            snapshots.init(storage);
-                            recover();
-                            DurableLog.attach(server.getDivision(group), storage, onFault);
-                        });
+                .startAndTransition(() -> {
+                    super.initialize(server, group, storage);
+                    this.storage = storage;
+                    snapshots.init(storage);
+                    recover();
+                    DurableLog.attach(server.getDivision(group), storage, onFault);
+                });
     }
 
     /** A checkpoint that is newer than the live rows was received just before a crash. */

@@ -97,12 +97,11 @@ final class Connection implements AutoCloseable {
 
     private void closeOnFailure(CompletableFuture<?> future) {
         var _ =
-                future.whenComplete(
-                        (_, failure) -> {
-                            if (failure != null) {
-                                close();
-                            }
-                        });
+                future.whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        close();
+                    }
+                });
     }
 
     Frame read() throws IOException {

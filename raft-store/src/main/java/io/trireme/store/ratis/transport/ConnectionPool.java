@@ -83,12 +83,11 @@ final class ConnectionPool implements AutoCloseable {
         }
         var _ =
                 exchange.answer()
-                        .whenComplete(
-                                (_, failure) -> {
-                                    if (failure != null) {
-                                        abandon(connection, exchange).forEach(Connection::close);
-                                    }
-                                });
+                        .whenComplete((_, failure) -> {
+                            if (failure != null) {
+                                abandon(connection, exchange).forEach(Connection::close);
+                            }
+                        });
         connection.send(exchange.request());
     }
 

@@ -43,11 +43,10 @@ class CommitDelayTest {
         lock.lock(); // The others come when this thread waits.
         try {
             Thread.ofVirtual()
-                    .start(
-                            () -> {
-                                join();
-                                join();
-                            });
+                    .start(() -> {
+                        join();
+                        join();
+                    });
             assertEquals(3, awaitAfter(2, HOURS.toNanos(4)));
         } finally {
             lock.unlock();

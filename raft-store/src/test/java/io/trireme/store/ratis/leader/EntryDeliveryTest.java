@@ -142,13 +142,10 @@ final class EntryDeliveryTest {
     @Test
     void aLargeEntryThatReplicatesSlowlyIsSentOnce() throws Exception {
         var slow =
-                new ScriptedLeader(
-                        entry ->
-                                new CompletableFuture<RaftClientReply>()
-                                        .completeOnTimeout(
-                                                ScriptedLeader.applied(entry),
-                                                300,
-                                                TimeUnit.MILLISECONDS));
+                new ScriptedLeader(entry ->
+                        new CompletableFuture<RaftClientReply>()
+                                .completeOnTimeout(
+                                        ScriptedLeader.applied(entry), 300, TimeUnit.MILLISECONDS));
 
         assertEquals(List.of(ScriptedLeader.OUTCOME), deliverLarge(slow, LONG));
 

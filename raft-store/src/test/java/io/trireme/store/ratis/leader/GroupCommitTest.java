@@ -77,11 +77,10 @@ class GroupCommitTest {
         void commit() {
             List<EntryReply> replies =
                     sequences().stream()
-                            .<EntryReply>map(
-                                    sequence ->
-                                            sequence % 2 == 0
-                                                    ? new EntryReply.Expired()
-                                                    : new EntryReply.Applied(List.of()))
+                            .<EntryReply>map(sequence ->
+                                    sequence % 2 == 0
+                                            ? new EntryReply.Expired()
+                                            : new EntryReply.Applied(List.of()))
                             .toList();
             answer.complete(
                     RaftClientReply.newBuilder()

@@ -98,12 +98,8 @@ final class ProposerTest {
         Command later = put("/later", MORE_THAN_HALF_BYTES);
         beginInFlight(put("/flies", 1));
         Future<CommandOutcome> shed =
-                writers.submit(
-                        () ->
-                                ticket.call(
-                                        () ->
-                                                proposer.propose(
-                                                        put("/shed", MORE_THAN_HALF_BYTES))));
+                writers.submit(() ->
+                        ticket.call(() -> proposer.propose(put("/shed", MORE_THAN_HALF_BYTES))));
         eventually(() -> proposer.waitingCount() == 1);
 
         ticket.abandon();

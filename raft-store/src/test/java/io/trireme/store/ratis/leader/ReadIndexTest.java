@@ -133,11 +133,10 @@ final class ReadIndexTest {
         List<Future<Long>> later = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             later.add(
-                    readers.submit(
-                            () -> {
-                                begun.countDown();
-                                return index.find();
-                            }));
+                    readers.submit(() -> {
+                        begun.countDown();
+                        return index.find();
+                    }));
         }
         begun.await();
         group.answer = Optional.of(leading(1, 9));

@@ -23,13 +23,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class GroupStatusTest {
     private static RoleInfoProto readAfter(int failures) {
         var left = new AtomicInteger(failures);
-        return GroupStatus.readRole(
-                () -> {
-                    if (left.getAndDecrement() > 0) {
-                        Preconditions.assertSame(4L, 5L, "currentTerm");
-                    }
-                    return RoleInfoProto.newBuilder().setRole(RaftPeerRole.FOLLOWER).build();
-                });
+        return GroupStatus.readRole(() -> {
+            if (left.getAndDecrement() > 0) {
+                Preconditions.assertSame(4L, 5L, "currentTerm");
+            }
+            return RoleInfoProto.newBuilder().setRole(RaftPeerRole.FOLLOWER).build();
+        });
     }
 
     @Test
@@ -63,16 +62,12 @@ final class GroupStatusTest {
                         .addAllOldPeers(peers(formerVoters));
         List<ServerRpcProto> followers =
                 peers("2345").stream()
-                        .map(
-                                peer ->
-                                        ServerRpcProto.newBuilder()
-                                                .setId(peer)
-                                                .setLastRpcElapsedTimeMs(
-                                                        1000
-                                                                * Long.parseLong(
-                                                                        peer.getId()
-                                                                                .toStringUtf8()))
-                                                .build())
+                        .map(peer ->
+                                ServerRpcProto.newBuilder()
+                                        .setId(peer)
+                                        .setLastRpcElapsedTimeMs(
+                                                1000 * Long.parseLong(peer.getId().toStringUtf8()))
+                                        .build())
                         .toList();
 
         assertEquals(

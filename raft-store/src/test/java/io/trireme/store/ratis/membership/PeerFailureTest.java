@@ -33,10 +33,9 @@ class PeerFailureTest {
                         "NotAfter: yesterday",
                         new IOException("Connection reset by peer"),
                         "same CA");
-        sentences.forEach(
-                (failure, part) -> {
-                    String sentence = PeerFailure.sentence(failure);
-                    assertTrue(sentence.contains(part), sentence);
-                });
+        sentences.forEach((failure, part) -> {
+            String sentence = PeerFailure.sentence(failure);
+            assertTrue(sentence.contains(part), sentence);
+        });
     }
 }

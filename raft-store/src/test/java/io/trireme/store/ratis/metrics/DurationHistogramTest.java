@@ -31,10 +31,9 @@ class DurationHistogramTest {
         assertThrows(
                 IllegalStateException.class,
                 () ->
-                        histogram.time(
-                                () -> {
-                                    throw new IllegalStateException("as asked");
-                                }));
+                        histogram.time(() -> {
+                            throw new IllegalStateException("as asked");
+                        }));
         assertEquals(1, Arrays.stream(histogram.counts()).sum());
     }
 }

@@ -108,11 +108,9 @@ final class RocksOptionsTest {
             db.flush(wait);
         }
         await().atMost(Duration.ofMinutes(1))
-                .until(
-                        () ->
-                                db.getLongProperty("rocksdb.compaction-pending") == 0
-                                        && db.getLongProperty("rocksdb.num-running-compactions")
-                                                == 0);
+                .until(() ->
+                        db.getLongProperty("rocksdb.compaction-pending") == 0
+                                && db.getLongProperty("rocksdb.num-running-compactions") == 0);
     }
 
     private long deletionsInFiles() {

@@ -242,14 +242,13 @@ final class AppendGuardTest {
     private void occupyCommonPool() {
         var pool = ForkJoinPool.commonPool();
         for (int i = 0; i < pool.getParallelism(); i++) {
-            pool.execute(
-                    () -> {
-                        try {
-                            goOn.await();
-                        } catch (InterruptedException e) {
-                            Thread.currentThread().interrupt();
-                        }
-                    });
+            pool.execute(() -> {
+                try {
+                    goOn.await();
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                }
+            });
         }
     }
 }

@@ -57,10 +57,8 @@ final class JoiningFollowerTest {
                     // Ratis calls it under the member's monitor.
                     @Override
                     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
-                        await().until(
-                                        () ->
-                                                timers().stream()
-                                                        .allMatch(JoiningFollowerTest::isBlocked));
+                        await().until(() ->
+                                timers().stream().allMatch(JoiningFollowerTest::isBlocked));
                     }
                 };
         AppendGuard guarded = follower.build(follower.properties(), slowToHearOfALeader);

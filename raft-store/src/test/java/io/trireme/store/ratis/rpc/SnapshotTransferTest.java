@@ -146,11 +146,10 @@ final class SnapshotTransferTest {
     /** Returns when the follower holds the first chunk and the second is read. */
     private Future<?> sendUntilHeld(SnapshotTransfer transfer) {
         var sending =
-                new FutureTask<Void>(
-                        () -> {
-                            transfer.send(fake(SnapshotInfo.class, Map.of()));
-                            return null;
-                        });
+                new FutureTask<Void>(() -> {
+                    transfer.send(fake(SnapshotInfo.class, Map.of()));
+                    return null;
+                });
         Thread.ofVirtual().start(sending);
         await().atMost(Duration.ofSeconds(30))
                 .until(() -> !receivedTerms.isEmpty() && chunksRead.get() > 1);
@@ -159,11 +158,10 @@ final class SnapshotTransferTest {
 
     private CompletableFuture<InstallSnapshotReplyProto> take(InstallSnapshotRequestProto chunk) {
         receivedTerms.add(chunk.getLeaderTerm());
-        return responding.thenApply(
-                _ ->
-                        InstallSnapshotReplyProto.newBuilder()
-                                .setResult(InstallSnapshotResult.SUCCESS)
-                                .build());
+        return responding.thenApply(_ ->
+                InstallSnapshotReplyProto.newBuilder()
+                        .setResult(InstallSnapshotResult.SUCCESS)
+                        .build());
     }
 
     private void send(boolean leads, long... termsOfChunks) throws IOException {

@@ -41,17 +41,16 @@ public record ConfiguredFiles(
         findArchiveUrl(config).ifPresent(url -> values.put(ClusterSettings.ARCHIVE_URL, url));
         var settings = new TreeMap<String, Setting>();
         var unreadable = new TreeMap<String, String>();
-        values.forEach(
-                (key, value) -> {
-                    try {
-                        var files = SettingFiles.read(key, value);
-                        if (!files.texts().isEmpty()) {
-                            settings.put(key, new Setting(value, files));
-                        }
-                    } catch (ConfigException e) {
-                        unreadable.put(key, e.getMessage());
-                    }
-                });
+        values.forEach((key, value) -> {
+            try {
+                var files = SettingFiles.read(key, value);
+                if (!files.texts().isEmpty()) {
+                    settings.put(key, new Setting(value, files));
+                }
+            } catch (ConfigException e) {
+                unreadable.put(key, e.getMessage());
+            }
+        });
         return new ConfiguredFiles(settings, unreadable);
     }
 
@@ -59,10 +58,9 @@ public record ConfiguredFiles(
     public static ConfiguredFiles readRestored(ServerConfig config) {
         var settings = new TreeMap<>(read(config).settings);
         settings.entrySet()
-                .removeIf(
-                        one ->
-                                paths(one.getKey(), one.getValue().value())
-                                        .noneMatch(file -> isRestored(config, file)));
+                .removeIf(one ->
+                        paths(one.getKey(), one.getValue().value())
+                                .noneMatch(file -> isRestored(config, file)));
         return new ConfiguredFiles(settings, new TreeMap<>());
     }
 
@@ -112,19 +110,17 @@ public record ConfiguredFiles(
      */
     public SortedMap<String, String> values(Path pkiDir) {
         var values = new TreeMap<String, String>();
-        settings.forEach(
-                (key, one) -> {
-                    if (ConfigKeys.namesFile(key)) {
-                        values.put(key, directory(pkiDir).resolve(key).toString());
-                    } else if (key.equals(ClusterSettings.ARCHIVE_URL)) {
-                        values.put(
-                                key,
-                                paths(key, one.value()).allMatch(Files::isReadable)
-                                        ? one.value()
-                                        : ClusterSettings.archiveUrl(
-                                                one.value(), directory(pkiDir)));
-                    }
-                });
+        settings.forEach((key, one) -> {
+            if (ConfigKeys.namesFile(key)) {
+                values.put(key, directory(pkiDir).resolve(key).toString());
+            } else if (key.equals(ClusterSettings.ARCHIVE_URL)) {
+                values.put(
+                        key,
+                        paths(key, one.value()).allMatch(Files::isReadable)
+                                ? one.value()
+                                : ClusterSettings.archiveUrl(one.value(), directory(pkiDir)));
+            }
+        });
         return values;
     }
 

@@ -61,15 +61,14 @@ public record FileSeal(Path pkiDir) {
             return new SettingFiles(new TreeMap<>());
         }
         return find(key, entry.files().get())
-                .orElseThrow(
-                        () ->
-                                new ConfigException(
-                                        "the file of %s needs the encryption key %s, which %s lacks; put it back, or set or unset %s"
-                                                .formatted(
-                                                        key,
-                                                        entry.files().get().keyId(),
-                                                        EncryptionKey.file(pkiDir),
-                                                        key)));
+                .orElseThrow(() ->
+                        new ConfigException(
+                                "the file of %s needs the encryption key %s, which %s lacks; put it back, or set or unset %s"
+                                        .formatted(
+                                                key,
+                                                entry.files().get().keyId(),
+                                                EncryptionKey.file(pkiDir),
+                                                key)));
     }
 
     public Optional<SettingFiles> find(String key, SealedFiles sealed) throws IOException {
@@ -81,12 +80,11 @@ public record FileSeal(Path pkiDir) {
         return keys.stream()
                 .filter(one -> one.id().equals(sealed.keyId()))
                 .findFirst()
-                .flatMap(
-                        one ->
-                                RecoveryKey.derive(one, PURPOSE)
-                                        .unseal(
-                                                key.getBytes(UTF_8),
-                                                Base64.getDecoder().decode(sealed.base64())))
+                .flatMap(one ->
+                        RecoveryKey.derive(one, PURPOSE)
+                                .unseal(
+                                        key.getBytes(UTF_8),
+                                        Base64.getDecoder().decode(sealed.base64())))
                 .map(json -> JsonMapper.shared().readValue(json, SettingFiles.class));
     }
 

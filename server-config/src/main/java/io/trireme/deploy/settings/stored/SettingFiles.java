@@ -62,11 +62,10 @@ public record SettingFiles(SortedMap<String, String> texts) {
                 && ArchiveUrl.ofSetting(value) instanceof ArchiveUrl.S3 bucket) {
             for (String option : ClusterSettings.ARCHIVE_FILES) {
                 bucket.findOption(option)
-                        .ifPresent(
-                                file ->
-                                        texts.put(
-                                                ClusterSettings.archiveFile(option),
-                                                text(key, Values.path(file))));
+                        .ifPresent(file ->
+                                texts.put(
+                                        ClusterSettings.archiveFile(option),
+                                        text(key, Values.path(file))));
             }
         }
         return new SettingFiles(texts);

@@ -45,20 +45,17 @@ public record SettingsStore(Store store) {
     /** Returns whether the change is the current one. A late repetition changes nothing. */
     public boolean commit(String change) {
         findProposed(change)
-                .ifPresent(
-                        next ->
-                                store.commitOverQuota(
-                                        new Transaction(
-                                                List.of(
-                                                        new Compare.ModRevision(
-                                                                proposed(change), next.revision())),
-                                                List.of(
-                                                        new Operation.Put(
-                                                                CURRENT, encode(next.stored())),
-                                                        new Operation.Delete(
-                                                                KeyRange.single(proposed(change)),
-                                                                false)),
-                                                List.of())));
+                .ifPresent(next ->
+                        store.commitOverQuota(
+                                new Transaction(
+                                        List.of(
+                                                new Compare.ModRevision(
+                                                        proposed(change), next.revision())),
+                                        List.of(
+                                                new Operation.Put(CURRENT, encode(next.stored())),
+                                                new Operation.Delete(
+                                                        KeyRange.single(proposed(change)), false)),
+                                        List.of())));
         return find(Consistency.LINEARIZABLE)
                 .filter(now -> now.stored().change().equals(change))
                 .isPresent();
