@@ -86,12 +86,7 @@ public final class RbacIndex implements AutoCloseable {
         try {
             if (reload.getAndSet(false)) {
                 sources.forEach(source -> source.pending().clear());
-                last =
-                        new RbacPolicy(
-                                list("clusterroles"),
-                                list("roles"),
-                                list("clusterrolebindings"),
-                                list("rolebindings"));
+                last = load();
             }
             sources.forEach(source -> source.update().accept(last, takeChanges(source)));
             return last;
@@ -116,8 +111,18 @@ public final class RbacIndex implements AutoCloseable {
         return changes;
     }
 
-    private List<ObjectNode> list(String plural) {
-        return objects.list(resource(plural), "");
+    /**
+     * Parses one object at a time. ClusterRoles come together, so that they are aggregated once.
+     */
+    private RbacPolicy load() {
+        var clusterRoles = objects.list(resource(sources.getFirst().plural()), "");
+        var loaded = new RbacPolicy(clusterRoles, List.of(), List.of(), List.of());
+        for (var source : sources.subList(1, sources.size())) {
+            objects.stream(resource(source.plural()), "")
+                    .forEach(
+                            one -> source.update().accept(loaded, RbacPolicy.byPath(List.of(one))));
+        }
+        return loaded;
     }
 
     @Override

@@ -76,7 +76,7 @@ public final class RbacPolicy {
         updateBindings(byPath(roleBindings));
     }
 
-    private static Map<String, Optional<ObjectNode>> byPath(List<ObjectNode> objects) {
+    static Map<String, Optional<ObjectNode>> byPath(List<ObjectNode> objects) {
         var byPath = new TreeMap<String, Optional<ObjectNode>>();
         for (var object : objects) {
             String namespace = object.at("/metadata/namespace").asString("");

@@ -21,8 +21,6 @@ import io.trireme.store.Transaction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import tools.jackson.databind.node.ObjectNode;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -87,13 +85,14 @@ final class AllocationRepair implements Chore {
     }
 
     /**
-     * A Service as it was seen.
+     * A Service as it was seen. It keeps no tree, because those of all Services would not fit the
+     * heap.
      *
      * @param revision zero if it is not there
      */
     private record Seen(
             Revision revision,
-            Optional<ObjectNode> object,
+            Optional<CachedObject> object,
             Set<String> addresses,
             Set<String> ports) {
         static final Seen NOTHING = new Seen(Revision.ZERO, Optional.empty(), Set.of(), Set.of());
@@ -102,7 +101,7 @@ final class AllocationRepair implements Chore {
             var tree = StoredObject.of(cached).tree();
             return new Seen(
                     cached.revision(),
-                    Optional.of(tree),
+                    Optional.of(cached),
                     ClusterAddresses.addresses(tree),
                     NodePorts.texts(NodePorts.ports(tree)));
         }
@@ -158,7 +157,9 @@ final class AllocationRepair implements Chore {
             }
             if (!published.isCached(address)) {
                 compares.add(published.absent(address));
-                operations.add(published.put(address, service.object().orElseThrow()));
+                operations.add(
+                        published.put(
+                                address, StoredObject.of(service.object().orElseThrow()).tree()));
             }
             repair(path, service, compares, operations, address);
         }
