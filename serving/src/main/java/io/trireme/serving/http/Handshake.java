@@ -42,6 +42,9 @@ final class Handshake extends ApplicationProtocolNegotiationHandler {
     private final HttpServerParts parts;
     private final Counter failures;
 
+    /** Closing the channel after one failure reports another. The event loop only. */
+    private boolean failed;
+
     private Handshake(HttpServerParts parts, Counter failures) {
         super(ApplicationProtocolNames.HTTP_1_1);
         this.parts = parts;
@@ -85,6 +88,10 @@ final class Handshake extends ApplicationProtocolNegotiationHandler {
     }
 
     private void fail(Channel channel, String reason) {
+        if (failed) {
+            return;
+        }
+        failed = true;
         failures.inc();
         LOG.atDebug()
                 .addKeyValue("peer", channel.remoteAddress())
