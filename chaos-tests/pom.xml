@@ -26,7 +26,7 @@
     <!-- etcd's messages and stubs as jetcd has them, for clients that know nothing of the store's own. -->
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-grpc</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
-    <!-- The two independent clients whose flows the tests in io.trireme.clients drive. -->
+    <!-- The two independent clients whose flows the tests in io.trireme.chaostests.clients drive. -->
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.kubernetes</groupId><artifactId>client-java</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.javaoperatorsdk</groupId><artifactId>operator-framework-core</artifactId><scope>test</scope></dependency>
@@ -66,7 +66,7 @@
   </build>
   <profiles>
     <profile>
-      <!-- Every fault scenario: mvn -pl chaos-tests -am -Pchaos verify -Dit.test='io.trireme.chaos.faults.*IT' … -->
+      <!-- Every fault scenario: mvn -pl chaos-tests -am -Pchaos verify -Dit.test='io.trireme.chaostests.faults.*IT' … -->
       <id>chaos</id>
       <properties><faults.groups.excluded/></properties>
     </profile>
@@ -78,7 +78,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
-              <test>io.trireme.clients.*IT</test>
+              <test>io.trireme.chaostests.clients.*IT</test>
               <systemPropertyVariables><clients.restarts>true</clients.restarts></systemPropertyVariables>
             </configuration>
           </plugin>

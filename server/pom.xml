@@ -27,7 +27,7 @@
       <!-- The console serves the runbooks, and the parts of the manual that they link to. -->
       <resource>
         <directory>../docs</directory>
-        <targetPath>io/trireme/deploy/console</targetPath>
+        <targetPath>io/trireme/server/console</targetPath>
         <includes>
           <include>concepts/*.md</include>
           <include>getting-started/*.md</include>

@@ -7,7 +7,7 @@ import {
     history,
     search,
     undeleteCommand,
-} from "../../main/resources/io/trireme/deploy/console/history.js";
+} from "../../main/resources/io/trireme/server/console/history.js";
 
 const time = "2030-01-01T00:00:00Z";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, readdirSync } from "node:fs";
 import test from "node:test";
-import { markdown } from "../../main/resources/io/trireme/deploy/console/markdown.js";
+import { markdown } from "../../main/resources/io/trireme/server/console/markdown.js";
 
 const DOCS = new URL("../../../../docs/", import.meta.url);
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { emptyFeed, initialState } from "../../main/resources/io/trireme/deploy/console/model.js";
-import { Session } from "../../main/resources/io/trireme/deploy/console/session.js";
+import { emptyFeed, initialState } from "../../main/resources/io/trireme/server/console/model.js";
+import { Session } from "../../main/resources/io/trireme/server/console/session.js";
 
 globalThis.document = { hidden: false };
 

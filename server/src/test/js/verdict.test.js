@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { initialState, snapshotOf } from "../../main/resources/io/trireme/deploy/console/model.js";
-import { summary } from "../../main/resources/io/trireme/deploy/console/verdict.js";
+import { initialState, snapshotOf } from "../../main/resources/io/trireme/server/console/model.js";
+import { summary } from "../../main/resources/io/trireme/server/console/verdict.js";
 import { healthyCluster } from "./cluster.js";
 
 /** The summary's rows as text, with tones in brackets, code in braces and links in parentheses. */

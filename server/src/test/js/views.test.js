@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { axisTop, runsOf } from "../../main/resources/io/trireme/deploy/console/charts.js";
-import { initialState } from "../../main/resources/io/trireme/deploy/console/model.js";
-import { pageOfNodes } from "../../main/resources/io/trireme/deploy/console/nodes.js";
-import { pageOf } from "../../main/resources/io/trireme/deploy/console/page.js";
-import { termsOf } from "../../main/resources/io/trireme/deploy/console/timeline.js";
+import { axisTop, runsOf } from "../../main/resources/io/trireme/server/console/charts.js";
+import { initialState } from "../../main/resources/io/trireme/server/console/model.js";
+import { pageOfNodes } from "../../main/resources/io/trireme/server/console/nodes.js";
+import { pageOf } from "../../main/resources/io/trireme/server/console/page.js";
+import { termsOf } from "../../main/resources/io/trireme/server/console/timeline.js";
 import { NOW, at, healthyCluster } from "./cluster.js";
 
 const elected = (seconds, to) => ({ time: at(seconds), type: "election", role: "store", to });

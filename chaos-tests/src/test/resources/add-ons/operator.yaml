@@ -53,6 +53,6 @@ spec:
               cd /var/run/secrets/kubernetes.io/serviceaccount
               export KUBERNETES_AUTH_TOKEN="$(cat token)" KUBERNETES_CERTS_CA_DATA="$(base64 -w0 ca.crt)"
               exec chroot /host "$JAVA" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dkubernetes.auth.tryKubeConfig=false \
-                io.trireme.chaos.nodes.GreetingOperator NAMESPACE
+                io.trireme.chaostests.nodes.GreetingOperator NAMESPACE
           volumeMounts: [{name: host, mountPath: /host, mountPropagation: HostToContainer}]
       volumes: [{name: host, hostPath: {path: /}}]

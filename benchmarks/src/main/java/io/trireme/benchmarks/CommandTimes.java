@@ -1,8 +1,8 @@
 package io.trireme.benchmarks;
 
 import io.trireme.benchmarks.load.Arguments;
-import io.trireme.chaos.cluster.RunningCluster;
-import io.trireme.chaos.cluster.TriremeScript;
+import io.trireme.chaostests.cluster.RunningCluster;
+import io.trireme.chaostests.cluster.TriremeScript;
 
 import java.nio.file.Files;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.trireme.benchmarks;
 
 import io.trireme.benchmarks.load.Arguments;
-import io.trireme.chaos.cluster.ClusterState;
-import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaostests.cluster.ClusterState;
+import io.trireme.chaostests.cluster.RunningCluster;
 
 import java.io.IOException;
 import java.time.Duration;

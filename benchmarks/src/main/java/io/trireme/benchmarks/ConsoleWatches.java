@@ -1,7 +1,7 @@
 package io.trireme.benchmarks;
 
 import io.trireme.api.codec.Json;
-import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaostests.cluster.RunningCluster;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiStream;
 import io.trireme.client.http.HttpTransport;

@@ -2,7 +2,7 @@ package io.trireme.benchmarks;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
-import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaostests.cluster.RunningCluster;
 import io.trireme.client.ApiClient;
 import io.trireme.client.DeleteOptions;
 import io.trireme.client.ListOptions;

@@ -1,11 +1,11 @@
 package io.trireme.benchmarks;
 
-import io.trireme.chaos.RoleProbe;
-import io.trireme.chaos.cluster.ClusterState;
-import io.trireme.chaos.cluster.Manifests;
-import io.trireme.chaos.cluster.RunningCluster;
 import io.trireme.chaos.history.Outages;
 import io.trireme.chaos.history.Workload;
+import io.trireme.chaostests.RoleProbe;
+import io.trireme.chaostests.cluster.ClusterState;
+import io.trireme.chaostests.cluster.Manifests;
+import io.trireme.chaostests.cluster.RunningCluster;
 
 import java.io.IOException;
 import java.io.PrintStream;

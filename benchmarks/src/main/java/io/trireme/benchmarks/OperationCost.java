@@ -1,9 +1,9 @@
 package io.trireme.benchmarks;
 
 import io.trireme.benchmarks.load.Arguments;
-import io.trireme.chaos.cluster.ClusterState;
-import io.trireme.chaos.cluster.RunningCluster;
 import io.trireme.chaos.history.Workload;
+import io.trireme.chaostests.cluster.ClusterState;
+import io.trireme.chaostests.cluster.RunningCluster;
 
 import java.io.IOException;
 import java.nio.file.Files;

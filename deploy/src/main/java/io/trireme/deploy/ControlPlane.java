@@ -1,8 +1,8 @@
 package io.trireme.deploy;
 
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.server.ComponentStoppedException;
-import io.trireme.deploy.server.Server;
+import io.trireme.config.ServerConfig;
+import io.trireme.server.ComponentStoppedException;
+import io.trireme.server.Server;
 
 import java.io.IOException;
 import java.time.InstantSource;

@@ -3,8 +3,8 @@ package io.trireme.deploy;
 import io.trireme.api.text.TerminalText;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
-import io.trireme.deploy.admin.RejectedException;
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.config.ConfigException;
+import io.trireme.config.admin.RejectedException;
 import io.trireme.node.linux.CommandException;
 
 import java.io.IOException;

@@ -1,6 +1,8 @@
 package io.trireme.deploy;
 
-import io.trireme.deploy.admin.RejectedException;
+import io.trireme.config.ConfigException;
+import io.trireme.config.Values;
+import io.trireme.config.admin.RejectedException;
 import io.trireme.deploy.command.AddonCommand;
 import io.trireme.deploy.command.AgentCommand;
 import io.trireme.deploy.command.ArchiveCommand;
@@ -40,8 +42,6 @@ import io.trireme.deploy.command.TrainingLoadCommand;
 import io.trireme.deploy.command.UndeleteCommand;
 import io.trireme.deploy.command.UpCommand;
 import io.trireme.deploy.command.UpgradeCommand;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.Values;
 import io.trireme.deploy.manual.HelpLayout;
 import io.trireme.deploy.manual.Overview;
 

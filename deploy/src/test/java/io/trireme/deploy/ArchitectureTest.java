@@ -1,16 +1,16 @@
 package io.trireme.deploy;
 
-import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaClasses;
+import static java.util.Map.entry;
+
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -22,22 +22,48 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The dependencies within and between the six modules that share {@code io.trireme.deploy}. */
-@AnalyzeClasses(packages = "io.trireme.deploy", importOptions = ArchitectureTest.MainCode.class)
+/** The dependencies within and between the six modules from server-config to deploy. */
+@AnalyzeClasses(
+        packages = {
+            "io.trireme.config",
+            "io.trireme.protection",
+            "io.trireme.operations",
+            "io.trireme.server",
+            "io.trireme.machine",
+            "io.trireme.deploy"
+        },
+        importOptions = ArchitectureTest.MainCode.class)
 final class ArchitectureTest {
-    private static final List<String> MODULES =
-            List.of(
-                    "server-config",
-                    "data-protection",
-                    "operations",
-                    "server",
-                    "machine",
-                    "deploy");
+    private static final String MODULES =
+            "io.trireme.(config|protection|operations|server|machine|deploy)..";
+
+    /** The packages that each module may have, with their subpackages. */
+    private static final Map<String, String> PACKAGES =
+            Map.ofEntries(
+                    entry("raft-store", "store"),
+                    entry("api-machinery", "api"),
+                    // The types in the signatures of ApiServer are released Java API.
+                    entry("serving", "serving|apiserver"),
+                    entry("apiserver", "apiserver"),
+                    entry("client", "client"),
+                    entry("leader-election", "election"),
+                    entry("control-loops", "controllers|scheduler"),
+                    entry("node", "node"),
+                    entry("metrics-server", "metrics"),
+                    entry("chaos", "chaos"),
+                    entry("server-config", "config"),
+                    entry("data-protection", "protection"),
+                    entry("operations", "operations"),
+                    entry("server", "server"),
+                    entry("machine", "machine"),
+                    entry("deploy", "deploy"),
+                    entry("chaos-tests", "chaostests"),
+                    entry("benchmarks", "benchmarks"));
 
     /** Leaves out tests, including the fixtures that other modules supply as jars. */
     static final class MainCode implements ImportOption {
@@ -52,40 +78,39 @@ final class ArchitectureTest {
             slices().matching("io.trireme.(**)").should().beFreeOfCycles();
 
     @ArchTest
-    static void modulesUseOnlyEarlierOnes(JavaClasses classes) throws IOException {
-        var modules =
-                layeredArchitecture()
-                        .consideringOnlyDependenciesInLayers()
-                        .ensureAllClassesAreContainedInArchitecture();
-        for (String module : MODULES) {
-            Set<String> own = packagesOf(module);
-            modules =
-                    modules.layer(module)
-                            .definedBy(
-                                    describe(
-                                            module,
-                                            (JavaClass type) ->
-                                                    own.contains(type.getPackageName())));
-        }
-        modules.whereLayer("server-config")
-                .mayNotAccessAnyLayer()
-                .whereLayer("data-protection")
-                .mayOnlyAccessLayers("server-config")
-                .whereLayer("server")
-                .mayOnlyBeAccessedByLayers("deploy")
-                .whereLayer("machine")
-                .mayOnlyBeAccessedByLayers("deploy")
-                .whereLayer("deploy")
-                .mayNotBeAccessedByAnyLayer()
-                .check(classes);
-    }
+    static final ArchRule modulesUseOnlyEarlierOnes =
+            layeredArchitecture()
+                    .consideringOnlyDependenciesInLayers()
+                    .layer("server-config")
+                    .definedBy("io.trireme.config..")
+                    .layer("data-protection")
+                    .definedBy("io.trireme.protection..")
+                    .layer("operations")
+                    .definedBy("io.trireme.operations..")
+                    .layer("server")
+                    .definedBy("io.trireme.server..")
+                    .layer("machine")
+                    .definedBy("io.trireme.machine..")
+                    .layer("deploy")
+                    .definedBy("io.trireme.deploy..")
+                    .whereLayer("server-config")
+                    .mayNotAccessAnyLayer()
+                    .whereLayer("data-protection")
+                    .mayOnlyAccessLayers("server-config")
+                    .whereLayer("server")
+                    .mayOnlyBeAccessedByLayers("deploy")
+                    .whereLayer("machine")
+                    .mayOnlyBeAccessedByLayers("deploy")
+                    .whereLayer("deploy")
+                    .mayNotBeAccessedByAnyLayer();
 
     @Test
-    void noPackageIsInTwoModules() throws IOException {
-        var owners = new HashMap<String, String>();
-        for (String module : MODULES) {
-            for (String name : packagesOf(module)) {
-                assertNull(owners.put(name, module), name + " is also in " + module);
+    void everyPackageNamesItsModule() throws IOException {
+        for (var module : PACKAGES.entrySet()) {
+            for (String name : packagesOf(module.getKey())) {
+                assertTrue(
+                        name.matches("io\\.trireme\\.(" + module.getValue() + ")(\\..*)?"),
+                        name + " is in " + module.getKey());
             }
         }
     }
@@ -93,26 +118,35 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule entryPointsAreOnTop =
             noUse(
-                    "command|manual|training|balancer|logging|memory",
+                    "io.trireme.deploy.(command|manual|training|balancer|logging|memory)..",
                     "io.trireme.deploy",
                     "io.trireme.deploy.embedded");
 
     @ArchTest
     static final ArchRule localClustersNeedNoInstaller =
-            noUse("cluster|localnodes|support", packages("install|host"));
+            noUse(
+                    "io.trireme.machine.(cluster|localnodes|support)..",
+                    "io.trireme.machine.(install|host)..");
 
     @ArchTest
-    static final ArchRule configurationAndPkiAreAtTheBottom = useOnly("config|pki|report", "wait");
+    static final ArchRule configurationAndPkiAreAtTheBottom =
+            useOnly(
+                    List.of("io.trireme.config", "io.trireme.config.(pki|report)"),
+                    "io.trireme.config.wait");
 
     /** Features supply their state and their problems through {@code report}. */
     @ArchTest
-    static final ArchRule statusImportsNoFeature = useOnly("status", "admin|config|report|wait");
+    static final ArchRule statusImportsNoFeature =
+            useOnly(
+                    List.of("io.trireme.operations.status"),
+                    "io.trireme.config",
+                    "io.trireme.config.(admin|report|wait)");
 
     @ArchTest
     static final ArchRule bouncyCastleStaysInPki =
             noClasses()
                     .that()
-                    .resideOutsideOfPackage("io.trireme.deploy.pki..")
+                    .resideOutsideOfPackage("io.trireme.config.pki..")
                     .and()
                     .doNotHaveSimpleName("Secretbox")
                     .should()
@@ -123,7 +157,7 @@ final class ArchitectureTest {
     static final ArchRule configurationKnowsNobody =
             noClasses()
                     .that()
-                    .resideInAPackage("io.trireme.deploy.config..")
+                    .resideInAPackage("io.trireme.config")
                     .should()
                     .dependOnClassesThat()
                     .resideInAnyPackage(
@@ -134,33 +168,28 @@ final class ArchitectureTest {
     static final ArchRule onlyRestorePointsOpenABackupsKeys =
             noClasses()
                     .that()
-                    .resideOutsideOfPackage("io.trireme.deploy.backup..")
+                    .resideOutsideOfPackage("io.trireme.protection.backup..")
                     .should()
                     .dependOnClassesThat()
                     .haveNameMatching(".*\\.(SealedSecrets|KeyringInBackup|SettingsInBackup)");
 
-    private static String packages(String alternatives) {
-        return "io.trireme.deploy.(" + alternatives + ")..";
-    }
-
     private static ArchRule noUse(String users, String... forbidden) {
         return noClasses()
                 .that()
-                .resideInAPackage(packages(users))
+                .resideInAPackage(users)
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(forbidden);
     }
 
     /** Of the six modules' packages, the users may use only each other and the allowed ones. */
-    private static ArchRule useOnly(String users, String allowed) {
+    private static ArchRule useOnly(List<String> users, String... allowed) {
+        var own = resideInAnyPackage(users.toArray(String[]::new));
         return noClasses()
-                .that()
-                .resideInAPackage(packages(users))
+                .that(own)
                 .should()
                 .dependOnClassesThat(
-                        resideInAPackage("io.trireme.deploy..")
-                                .and(resideOutsideOfPackage(packages(users + "|" + allowed))));
+                        resideInAPackage(MODULES).and(not(own.or(resideInAnyPackage(allowed)))));
     }
 
     private static Set<String> packagesOf(String module) throws IOException {

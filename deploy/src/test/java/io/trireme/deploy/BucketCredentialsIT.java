@@ -4,13 +4,13 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.deploy.archive.TestBucket;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.cluster.LocalSettings;
-import io.trireme.deploy.config.ConfigSource;
-import io.trireme.deploy.operations.RunnerStarter;
-import io.trireme.deploy.pki.RecoveryKey;
-import io.trireme.deploy.server.Server;
+import io.trireme.config.ConfigSource;
+import io.trireme.config.pki.RecoveryKey;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.machine.cluster.LocalSettings;
+import io.trireme.operations.RunnerStarter;
+import io.trireme.protection.archive.TestBucket;
+import io.trireme.server.Server;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

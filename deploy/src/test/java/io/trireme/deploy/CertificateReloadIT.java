@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.client.tls.TlsContexts;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.HostPort;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.pki.ClusterPki;
-import io.trireme.deploy.pki.Credential;
+import io.trireme.config.HostPort;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.pki.ClusterPki;
+import io.trireme.config.pki.Credential;
+import io.trireme.machine.cluster.LocalCluster;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

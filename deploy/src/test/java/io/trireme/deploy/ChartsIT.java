@@ -13,12 +13,12 @@ import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.codec.Json;
-import io.trireme.deploy.addons.AddonRoutes;
-import io.trireme.deploy.addons.Change;
-import io.trireme.deploy.addons.ManifestFiles;
-import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.config.ConfigException;
+import io.trireme.config.admin.AdminClient;
 import io.trireme.deploy.helm.Helm;
+import io.trireme.operations.addons.AddonRoutes;
+import io.trireme.operations.addons.Change;
+import io.trireme.operations.addons.ManifestFiles;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

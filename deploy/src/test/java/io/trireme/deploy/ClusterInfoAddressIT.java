@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.HostPort;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.join.JoinClient;
-import io.trireme.deploy.join.JoinObjects;
+import io.trireme.config.HostPort;
+import io.trireme.config.ServerConfig;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.operations.join.JoinClient;
+import io.trireme.operations.join.JoinObjects;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

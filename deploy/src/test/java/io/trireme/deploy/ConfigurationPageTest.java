@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import static java.util.stream.Collectors.toCollection;
 
-import io.trireme.deploy.config.ConfigKeys;
+import io.trireme.config.ConfigKeys;
 
 import org.junit.jupiter.api.Test;
 

@@ -18,11 +18,11 @@ import ch.qos.logback.core.FileAppender;
 import com.codahale.metrics.MetricRegistry;
 
 import io.trireme.client.tls.TlsContexts;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.pki.EncryptionKey;
-import io.trireme.deploy.server.Server;
-import io.trireme.deploy.store.StoreSettings;
+import io.trireme.config.ConfigException;
+import io.trireme.config.pki.EncryptionKey;
+import io.trireme.config.store.StoreSettings;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.server.Server;
 import io.trireme.store.Bytes;
 import io.trireme.store.Transaction;
 import io.trireme.store.ratis.RatisStore;

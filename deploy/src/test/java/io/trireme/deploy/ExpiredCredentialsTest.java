@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.deploy.certificates.CertificateRotation;
-import io.trireme.deploy.certificates.KubeconfigWatch;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.install.LocalProblems;
-import io.trireme.deploy.join.KubeconfigText;
-import io.trireme.deploy.pki.CertificateCheck;
-import io.trireme.deploy.pki.ClusterPki;
-import io.trireme.deploy.pki.Issued;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.pki.CertificateCheck;
+import io.trireme.config.pki.ClusterPki;
+import io.trireme.config.pki.Issued;
+import io.trireme.machine.install.LocalProblems;
+import io.trireme.operations.certificates.CertificateRotation;
+import io.trireme.operations.certificates.KubeconfigWatch;
+import io.trireme.operations.join.KubeconfigText;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -26,8 +26,8 @@ import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.client.lease.FenceDeclaration;
 import io.trireme.client.tls.TlsContexts;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.server.Server;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.server.Server;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -15,7 +15,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.trireme.api.io.SslContexts;
 import io.trireme.api.pem.Pem;
 import io.trireme.api.text.Sha256;
-import io.trireme.deploy.config.ServerConfig;
+import io.trireme.config.ServerConfig;
 import io.trireme.store.etcd.KeyDownload;
 
 import org.junit.jupiter.api.AfterAll;

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.deploy.archive.ArchiveRoutes;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.cluster.LocalSettings;
-import io.trireme.deploy.encryption.SecretsRoutes;
-import io.trireme.deploy.pki.EncryptionKey;
-import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.config.pki.EncryptionKey;
+import io.trireme.config.pki.RecoveryKey;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.machine.cluster.LocalSettings;
+import io.trireme.protection.archive.ArchiveRoutes;
+import io.trireme.protection.encryption.SecretsRoutes;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -3,7 +3,7 @@ package io.trireme.deploy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.machine.cluster.LocalCluster;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package io.trireme.deploy;
 
 import com.codahale.metrics.MetricRegistry;
 
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.store.StoreSettings;
+import io.trireme.config.store.StoreSettings;
+import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.store.etcd.EtcdConfig;
 import io.trireme.store.etcd.EtcdServer;
 import io.trireme.store.etcd.EtcdTls;

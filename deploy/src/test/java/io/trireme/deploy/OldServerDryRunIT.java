@@ -7,7 +7,7 @@ import io.grpc.Server;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
-import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.config.pki.ClusterPki;
 import io.trireme.store.etcd.wire.ClusterGrpc;
 import io.trireme.store.etcd.wire.Member;
 import io.trireme.store.etcd.wire.MemberListRequest;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.deploy.pki.ExistingCluster;
-import io.trireme.deploy.pki.Issued;
+import io.trireme.config.pki.ExistingCluster;
+import io.trireme.config.pki.Issued;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.install.PreparedSecrets;
-import io.trireme.deploy.join.JoinToken;
+import io.trireme.config.ConfigException;
+import io.trireme.machine.install.PreparedSecrets;
+import io.trireme.operations.join.JoinToken;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

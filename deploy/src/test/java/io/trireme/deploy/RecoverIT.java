@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.deploy.config.ConfigText;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.recovery.RecoveredConfig;
-import io.trireme.deploy.recovery.StoreReplacement;
+import io.trireme.config.ConfigText;
+import io.trireme.config.ServerConfig;
+import io.trireme.operations.recovery.RecoveredConfig;
+import io.trireme.operations.recovery.StoreReplacement;
 import io.trireme.store.Bytes;
 import io.trireme.store.Members;
 import io.trireme.store.RangeOutcome;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.cluster.LocalSettings;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.pki.Issued;
-import io.trireme.deploy.pki.SharedSecrets;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.pki.Issued;
+import io.trireme.config.pki.SharedSecrets;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.machine.cluster.LocalSettings;
 import io.trireme.store.Bytes;
 import io.trireme.store.Transaction;
 

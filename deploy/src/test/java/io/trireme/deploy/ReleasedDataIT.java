@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.client.tls.TlsContexts;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.Settings;
+import io.trireme.config.Settings;
+import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.store.Bytes;
 import io.trireme.store.RangeOutcome;
 import io.trireme.store.RangeRequest;

@@ -2,7 +2,7 @@ package io.trireme.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.trireme.deploy.config.ConfigKeys;
+import io.trireme.config.ConfigKeys;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

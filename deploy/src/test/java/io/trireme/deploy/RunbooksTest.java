@@ -34,7 +34,9 @@ final class RunbooksTest {
     void everyProblemHasARunbook() throws IOException {
         var ids = new TreeSet<String>();
         for (Path file : MarkdownPage.filesBelow(MarkdownPage.REPOSITORY)) {
-            if (file.toString().contains("/src/main/java/io/trireme/deploy/")) {
+            if (file.toString()
+                    .matches(
+                            ".*/src/main/java/io/trireme/(config|protection|operations|server|machine|deploy)/.*")) {
                 PROBLEM_ID
                         .matcher(Files.readString(file))
                         .results()

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.api.pem.Pem;
-import io.trireme.deploy.cluster.ClusterProcesses;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.pki.EncryptionKey;
+import io.trireme.config.pki.EncryptionKey;
+import io.trireme.machine.cluster.ClusterProcesses;
+import io.trireme.machine.cluster.LocalCluster;
 
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;

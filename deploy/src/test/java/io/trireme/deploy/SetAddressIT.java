@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.reflect.Reflection;
 
-import io.trireme.deploy.address.Membership;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.pki.Issued;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.pki.Issued;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.operations.address.Membership;
 import io.trireme.store.Bytes;
 import io.trireme.store.Members;
 import io.trireme.store.Store;

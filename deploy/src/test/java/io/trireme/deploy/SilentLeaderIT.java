@@ -9,11 +9,11 @@ import io.trireme.client.ResourceClient;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
+import io.trireme.config.ServerConfig;
 import io.trireme.controllers.ControllerManagerConfig;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.ServerConfig;
 import io.trireme.election.Leadership;
 import io.trireme.election.TakeoverCause;
+import io.trireme.machine.cluster.LocalCluster;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -11,12 +11,12 @@ import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
-import io.trireme.deploy.address.Membership;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.status.ClusterStatus;
-import io.trireme.deploy.status.Diagnosis;
-import io.trireme.deploy.status.StatusReader;
-import io.trireme.deploy.status.StatusTable;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.operations.address.Membership;
+import io.trireme.operations.status.ClusterStatus;
+import io.trireme.operations.status.Diagnosis;
+import io.trireme.operations.status.StatusReader;
+import io.trireme.operations.status.StatusTable;
 
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;

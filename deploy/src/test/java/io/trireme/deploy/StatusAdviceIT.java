@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.pki.CertificateRenewal;
-import io.trireme.deploy.server.Server;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.pki.CertificateRenewal;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.server.Server;
 import io.trireme.store.Bytes;
 import io.trireme.store.Store;
 import io.trireme.store.StoreException;

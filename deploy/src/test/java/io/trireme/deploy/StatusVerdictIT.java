@@ -4,8 +4,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.deploy.cluster.ClusterProcesses;
-import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.machine.cluster.ClusterProcesses;
+import io.trireme.machine.cluster.LocalCluster;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
 
-import io.trireme.deploy.admin.RejectedException;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.pki.PrivateFolder;
-import io.trireme.deploy.store.StoreSettings;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.admin.RejectedException;
+import io.trireme.config.pki.PrivateFolder;
+import io.trireme.config.store.StoreSettings;
+import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.store.Bytes;
 import io.trireme.store.RangeOutcome;
 import io.trireme.store.RangeRequest;

@@ -2,8 +2,8 @@ package io.trireme.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.cluster.LocalSettings;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.machine.cluster.LocalSettings;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

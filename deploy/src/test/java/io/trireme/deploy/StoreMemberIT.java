@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.pki.PrivateFolder;
+import io.trireme.config.pki.PrivateFolder;
+import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.store.Bytes;
 import io.trireme.store.RangeOutcome;
 import io.trireme.store.RangeRequest;

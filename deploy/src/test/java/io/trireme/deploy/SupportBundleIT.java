@@ -9,15 +9,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.install.MachineBundle;
-import io.trireme.deploy.install.MachineFiles;
-import io.trireme.deploy.join.ClusterTokens;
-import io.trireme.deploy.join.JoinClient;
-import io.trireme.deploy.support.Bundles;
-import io.trireme.deploy.support.SupportBundle;
+import io.trireme.config.ConfigException;
+import io.trireme.config.ServerConfig;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.machine.install.MachineBundle;
+import io.trireme.machine.install.MachineFiles;
+import io.trireme.machine.support.Bundles;
+import io.trireme.machine.support.SupportBundle;
+import io.trireme.operations.join.ClusterTokens;
+import io.trireme.operations.join.JoinClient;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,7 +1,7 @@
 package io.trireme.deploy;
 
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.ServerConfig;
+import io.trireme.config.ConfigException;
+import io.trireme.config.ServerConfig;
 
 import picocli.CommandLine;
 

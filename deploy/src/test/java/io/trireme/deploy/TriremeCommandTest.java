@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.api.TriremeRelease;
-import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.manual.Overview;
+import io.trireme.machine.cluster.LocalCluster;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.client.ApiCall;
-import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.admin.Endpoint;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.history.HistoryClient;
-import io.trireme.deploy.history.HistoryRoutes;
-import io.trireme.deploy.history.UndeletePlan;
+import io.trireme.config.admin.AdminClient;
+import io.trireme.config.admin.Endpoint;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.protection.history.HistoryClient;
+import io.trireme.protection.history.HistoryRoutes;
+import io.trireme.protection.history.UndeletePlan;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

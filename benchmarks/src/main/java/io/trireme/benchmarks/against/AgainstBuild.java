@@ -4,7 +4,7 @@ import io.trireme.benchmarks.Machine;
 import io.trireme.benchmarks.api.Protocol;
 import io.trireme.benchmarks.load.Arguments;
 import io.trireme.benchmarks.load.BadArgumentException;
-import io.trireme.chaos.cluster.TriremeScript;
+import io.trireme.chaostests.cluster.TriremeScript;
 
 import java.io.IOException;
 import java.nio.file.Files;

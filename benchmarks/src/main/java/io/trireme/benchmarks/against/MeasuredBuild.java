@@ -5,7 +5,7 @@ import io.trireme.benchmarks.api.Protocol;
 import io.trireme.benchmarks.api.ServerVm;
 import io.trireme.benchmarks.controlplane.MeasuredControlPlane;
 import io.trireme.benchmarks.controlplane.TriremeControlPlane;
-import io.trireme.chaos.cluster.TriremeScript;
+import io.trireme.chaostests.cluster.TriremeScript;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -7,8 +7,8 @@ import io.trireme.benchmarks.load.Arguments;
 import io.trireme.benchmarks.load.ClosedLoop;
 import io.trireme.benchmarks.load.Percentiles;
 import io.trireme.benchmarks.load.PhaseResult;
-import io.trireme.chaos.cluster.ClusterState;
-import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaostests.cluster.ClusterState;
+import io.trireme.chaostests.cluster.RunningCluster;
 
 import java.io.IOException;
 import java.io.PrintStream;

@@ -6,9 +6,9 @@ import io.trireme.benchmarks.load.ClosedLoop;
 import io.trireme.benchmarks.load.Markdown;
 import io.trireme.benchmarks.load.Medians;
 import io.trireme.benchmarks.load.PhaseResult;
-import io.trireme.chaos.cluster.RunningCluster;
-import io.trireme.chaos.cluster.TriremeScript;
-import io.trireme.chaos.machines.FileTree;
+import io.trireme.chaostests.cluster.RunningCluster;
+import io.trireme.chaostests.cluster.TriremeScript;
+import io.trireme.chaostests.machines.FileTree;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -32,7 +32,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
-import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.config.pki.ClusterPki;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -6,7 +6,7 @@ import io.trireme.benchmarks.load.Arguments;
 import io.trireme.benchmarks.load.ClosedLoop;
 import io.trireme.benchmarks.load.Markdown;
 import io.trireme.benchmarks.load.PhaseResult;
-import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaostests.cluster.RunningCluster;
 
 import java.io.IOException;
 import java.time.Duration;

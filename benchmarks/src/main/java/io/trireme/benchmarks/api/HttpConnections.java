@@ -22,8 +22,8 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import io.trireme.benchmarks.controlplane.MeasuredControlPlane;
-import io.trireme.chaos.cluster.RunningCluster;
-import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.chaostests.cluster.RunningCluster;
+import io.trireme.config.pki.ClusterPki;
 
 import java.io.IOException;
 import java.net.URI;

@@ -1,6 +1,6 @@
 package io.trireme.benchmarks.api;
 
-import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaostests.cluster.RunningCluster;
 
 import java.io.IOException;
 import java.util.ArrayList;

@@ -2,17 +2,17 @@ package io.trireme.benchmarks.controlplane;
 
 import io.trireme.benchmarks.etcd.EtcdMembers;
 import io.trireme.benchmarks.load.BadArgumentException;
-import io.trireme.chaos.cluster.RunningCommand;
-import io.trireme.chaos.machines.ExitHook;
-import io.trireme.chaos.machines.FileTree;
+import io.trireme.chaostests.cluster.RunningCommand;
+import io.trireme.chaostests.machines.ExitHook;
+import io.trireme.chaostests.machines.FileTree;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
-import io.trireme.deploy.pki.ClusterPki;
-import io.trireme.deploy.wait.Wait;
-import io.trireme.ports.FreePorts;
+import io.trireme.config.pki.ClusterPki;
+import io.trireme.config.wait.Wait;
+import io.trireme.store.ports.FreePorts;
 
 import java.io.IOException;
 import java.net.ConnectException;

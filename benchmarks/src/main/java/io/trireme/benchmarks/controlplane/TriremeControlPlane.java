@@ -1,7 +1,7 @@
 package io.trireme.benchmarks.controlplane;
 
-import io.trireme.chaos.cluster.RunningCluster;
-import io.trireme.chaos.cluster.TriremeScript;
+import io.trireme.chaostests.cluster.RunningCluster;
+import io.trireme.chaostests.cluster.TriremeScript;
 
 import java.io.IOException;
 import java.net.URI;

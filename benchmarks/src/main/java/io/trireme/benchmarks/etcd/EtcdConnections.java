@@ -8,7 +8,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
-import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.config.pki.ClusterPki;
 import io.trireme.store.etcd.wire.MaintenanceGrpc;
 import io.trireme.store.etcd.wire.StatusRequest;
 import io.trireme.store.etcd.wire.StatusResponse;

@@ -1,7 +1,7 @@
 package io.trireme.benchmarks.etcd;
 
 import io.grpc.StatusRuntimeException;
-import io.trireme.chaos.machines.FileTree;
+import io.trireme.chaostests.machines.FileTree;
 import io.trireme.store.etcd.wire.ClusterGrpc;
 import io.trireme.store.etcd.wire.ClusterGrpc.ClusterBlockingStub;
 import io.trireme.store.etcd.wire.Member;

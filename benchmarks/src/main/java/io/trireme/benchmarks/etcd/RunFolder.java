@@ -1,7 +1,7 @@
 package io.trireme.benchmarks.etcd;
 
-import io.trireme.chaos.machines.ExitHook;
-import io.trireme.chaos.machines.FileTree;
+import io.trireme.chaostests.machines.ExitHook;
+import io.trireme.chaostests.machines.FileTree;
 
 import java.io.IOException;
 import java.io.PrintStream;

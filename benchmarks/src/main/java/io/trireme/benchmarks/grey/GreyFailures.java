@@ -3,10 +3,10 @@ package io.trireme.benchmarks.grey;
 import io.trireme.benchmarks.Machine;
 import io.trireme.benchmarks.Measurement;
 import io.trireme.benchmarks.load.Arguments;
-import io.trireme.chaos.machines.FsyncDelay;
-import io.trireme.chaos.machines.Network;
-import io.trireme.chaos.machines.ServerReport;
-import io.trireme.chaos.machines.StoreCluster;
+import io.trireme.chaostests.machines.FsyncDelay;
+import io.trireme.chaostests.machines.Network;
+import io.trireme.chaostests.machines.ServerReport;
+import io.trireme.chaostests.machines.StoreCluster;
 
 import tools.jackson.databind.json.JsonMapper;
 

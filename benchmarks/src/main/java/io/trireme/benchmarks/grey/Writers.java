@@ -2,7 +2,7 @@ package io.trireme.benchmarks.grey;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.trireme.chaos.machines.ServerReport;
+import io.trireme.chaostests.machines.ServerReport;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiUnreachableException;
 

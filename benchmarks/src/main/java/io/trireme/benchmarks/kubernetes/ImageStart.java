@@ -7,7 +7,7 @@ import io.trireme.benchmarks.load.Arguments;
 import io.trireme.benchmarks.load.BadArgumentException;
 import io.trireme.benchmarks.load.Markdown;
 import io.trireme.benchmarks.load.Medians;
-import io.trireme.chaos.cluster.ImageRunner;
+import io.trireme.chaostests.cluster.ImageRunner;
 
 import java.io.IOException;
 import java.nio.file.Files;

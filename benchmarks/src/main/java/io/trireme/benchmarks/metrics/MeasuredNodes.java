@@ -9,13 +9,13 @@ import com.sun.net.httpserver.HttpsServer;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaostests.cluster.RunningCluster;
 import io.trireme.client.ApiClient;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.client.tls.TlsContexts;
-import io.trireme.deploy.pki.CertificateAuthority;
+import io.trireme.config.pki.CertificateAuthority;
 import io.trireme.node.hollow.HollowNode;
 import io.trireme.node.hollow.HollowNodeConfig;
 

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.trireme.benchmarks.Machine;
 import io.trireme.benchmarks.api.ServerVm;
 import io.trireme.benchmarks.load.Arguments;
-import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaostests.cluster.RunningCluster;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
 

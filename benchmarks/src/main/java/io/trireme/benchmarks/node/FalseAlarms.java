@@ -2,9 +2,9 @@ package io.trireme.benchmarks.node;
 
 import io.trireme.benchmarks.Machine;
 import io.trireme.benchmarks.Measurement;
-import io.trireme.chaos.cluster.Kubectl;
-import io.trireme.chaos.cluster.Result;
-import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaostests.cluster.Kubectl;
+import io.trireme.chaostests.cluster.Result;
+import io.trireme.chaostests.cluster.RunningCluster;
 
 import java.io.IOException;
 import java.time.Duration;

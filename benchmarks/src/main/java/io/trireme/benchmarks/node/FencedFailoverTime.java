@@ -3,9 +3,9 @@ package io.trireme.benchmarks.node;
 import io.trireme.benchmarks.Machine;
 import io.trireme.benchmarks.Measurement;
 import io.trireme.benchmarks.load.Arguments;
-import io.trireme.chaos.cluster.ClusterState;
-import io.trireme.chaos.cluster.RunningCluster;
 import io.trireme.chaos.history.WriterHistory;
+import io.trireme.chaostests.cluster.ClusterState;
+import io.trireme.chaostests.cluster.RunningCluster;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,8 +3,8 @@ package io.trireme.benchmarks.node;
 import io.trireme.benchmarks.Machine;
 import io.trireme.benchmarks.Measurement;
 import io.trireme.benchmarks.load.Arguments;
-import io.trireme.chaos.cluster.RunningCluster;
-import io.trireme.chaos.cluster.TriremeScript;
+import io.trireme.chaostests.cluster.RunningCluster;
+import io.trireme.chaostests.cluster.TriremeScript;
 
 import java.io.IOException;
 import java.nio.file.Files;

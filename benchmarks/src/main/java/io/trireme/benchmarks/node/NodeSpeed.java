@@ -4,7 +4,7 @@ import io.trireme.benchmarks.Machine;
 import io.trireme.benchmarks.ProcessMemory;
 import io.trireme.benchmarks.load.Arguments;
 import io.trireme.benchmarks.load.Percentiles;
-import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaostests.cluster.RunningCluster;
 import io.trireme.client.ApiClient;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;

@@ -1,9 +1,9 @@
 package io.trireme.benchmarks.node;
 
-import io.trireme.chaos.cluster.ClusterState;
-import io.trireme.chaos.cluster.Kubectl;
-import io.trireme.chaos.cluster.RunningCluster;
-import io.trireme.chaos.cluster.RunningCommand;
+import io.trireme.chaostests.cluster.ClusterState;
+import io.trireme.chaostests.cluster.Kubectl;
+import io.trireme.chaostests.cluster.RunningCluster;
+import io.trireme.chaostests.cluster.RunningCommand;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.trireme.benchmarks.node;
 
-import io.trireme.chaos.cluster.RunningCluster;
-import io.trireme.deploy.cluster.AddressPlan;
+import io.trireme.chaostests.cluster.RunningCluster;
+import io.trireme.machine.cluster.AddressPlan;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.trireme.benchmarks.overload;
 
-import io.trireme.chaos.overload.ApiCaller;
-import io.trireme.chaos.overload.RepeatingClients;
+import io.trireme.chaostests.overload.ApiCaller;
+import io.trireme.chaostests.overload.RepeatingClients;
 
 import java.io.IOException;
 import java.util.Collections;

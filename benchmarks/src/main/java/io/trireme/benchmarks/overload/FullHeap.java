@@ -1,7 +1,7 @@
 package io.trireme.benchmarks.overload;
 
-import io.trireme.chaos.cluster.ClusterState;
-import io.trireme.chaos.overload.Inputs;
+import io.trireme.chaostests.cluster.ClusterState;
+import io.trireme.chaostests.overload.Inputs;
 
 import java.time.Duration;
 import java.util.List;

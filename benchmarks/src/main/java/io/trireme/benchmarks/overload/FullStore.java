@@ -1,8 +1,8 @@
 package io.trireme.benchmarks.overload;
 
-import io.trireme.chaos.cluster.RunningCluster;
-import io.trireme.chaos.cluster.RunningCommand;
-import io.trireme.chaos.overload.Inputs;
+import io.trireme.chaostests.cluster.RunningCluster;
+import io.trireme.chaostests.cluster.RunningCommand;
+import io.trireme.chaostests.overload.Inputs;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.trireme.benchmarks.overload;
 
 import io.trireme.benchmarks.api.ServerVm;
-import io.trireme.chaos.overload.Inputs;
+import io.trireme.chaostests.overload.Inputs;
 
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.trireme.benchmarks.overload;
 
-import io.trireme.chaos.overload.Inputs;
+import io.trireme.chaostests.overload.Inputs;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.trireme.benchmarks.overload;
 
-import io.trireme.chaos.cluster.ClusterState;
-import io.trireme.chaos.cluster.RunningCluster;
-import io.trireme.chaos.overload.ApiCaller;
+import io.trireme.chaostests.cluster.ClusterState;
+import io.trireme.chaostests.cluster.RunningCluster;
+import io.trireme.chaostests.overload.ApiCaller;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.trireme.benchmarks.overload;
 
 import io.trireme.benchmarks.load.Percentiles;
-import io.trireme.chaos.overload.ApiCaller;
-import io.trireme.chaos.overload.Inputs;
-import io.trireme.chaos.overload.RepeatingClients;
-import io.trireme.chaos.overload.SilentWebhook;
+import io.trireme.chaostests.overload.ApiCaller;
+import io.trireme.chaostests.overload.Inputs;
+import io.trireme.chaostests.overload.RepeatingClients;
+import io.trireme.chaostests.overload.SilentWebhook;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -3,9 +3,9 @@ package io.trireme.benchmarks.scale;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.trireme.benchmarks.controlplane.TriremeControlPlane;
-import io.trireme.chaos.cluster.RunningCommand;
-import io.trireme.chaos.cluster.TriremeScript;
-import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.chaostests.cluster.RunningCommand;
+import io.trireme.chaostests.cluster.TriremeScript;
+import io.trireme.config.pki.ClusterPki;
 import io.trireme.node.hollow.HollowNodeConfig;
 
 import java.io.IOException;

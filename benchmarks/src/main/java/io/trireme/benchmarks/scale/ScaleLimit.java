@@ -9,7 +9,7 @@ import io.trireme.benchmarks.controlplane.TriremeControlPlane;
 import io.trireme.benchmarks.etcd.StoreClient;
 import io.trireme.benchmarks.load.Arguments;
 import io.trireme.benchmarks.load.BadArgumentException;
-import io.trireme.chaos.cluster.ClusterState;
+import io.trireme.chaostests.cluster.ClusterState;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.trireme.benchmarks.soak;
 
-import io.trireme.chaos.cluster.Kubectl;
-import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaostests.cluster.Kubectl;
+import io.trireme.chaostests.cluster.RunningCluster;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -3,8 +3,8 @@ package io.trireme.benchmarks.soak;
 import io.trireme.benchmarks.Machine;
 import io.trireme.benchmarks.ProcessMemory;
 import io.trireme.benchmarks.load.Arguments;
-import io.trireme.chaos.cluster.RunningCluster;
-import io.trireme.chaos.cluster.RunningCommand;
+import io.trireme.chaostests.cluster.RunningCluster;
+import io.trireme.chaostests.cluster.RunningCommand;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,9 +3,9 @@ package io.trireme.benchmarks.takeover;
 import io.trireme.benchmarks.Machine;
 import io.trireme.benchmarks.load.Arguments;
 import io.trireme.benchmarks.load.BadArgumentException;
-import io.trireme.chaos.cluster.ClusterState;
-import io.trireme.chaos.cluster.RunningCluster;
-import io.trireme.chaos.cluster.TriremeScript;
+import io.trireme.chaostests.cluster.ClusterState;
+import io.trireme.chaostests.cluster.RunningCluster;
+import io.trireme.chaostests.cluster.TriremeScript;
 
 import java.io.IOException;
 import java.io.PrintStream;

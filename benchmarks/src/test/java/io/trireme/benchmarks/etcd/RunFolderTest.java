@@ -3,7 +3,7 @@ package io.trireme.benchmarks.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.trireme.chaos.cluster.RunningCommand;
+import io.trireme.chaostests.cluster.RunningCommand;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

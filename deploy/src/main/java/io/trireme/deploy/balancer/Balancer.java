@@ -1,6 +1,6 @@
 package io.trireme.deploy.balancer;
 
-import io.trireme.deploy.config.HostPort;
+import io.trireme.config.HostPort;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,7 +1,7 @@
 package io.trireme.deploy.balancer;
 
 import io.trireme.apiserver.server.ApiServer;
-import io.trireme.deploy.config.HostPort;
+import io.trireme.config.HostPort;
 
 import java.io.IOException;
 import java.net.Socket;

@@ -1,11 +1,11 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.addons.AddonRoutes;
-import io.trireme.deploy.addons.AddonStatus;
-import io.trireme.deploy.addons.Change;
-import io.trireme.deploy.addons.IngressAddon;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.status.StatusTable;
+import io.trireme.config.ConfigException;
+import io.trireme.operations.addons.AddonRoutes;
+import io.trireme.operations.addons.AddonStatus;
+import io.trireme.operations.addons.Change;
+import io.trireme.operations.addons.IngressAddon;
+import io.trireme.operations.status.StatusTable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

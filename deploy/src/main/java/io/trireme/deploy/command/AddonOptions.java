@@ -1,17 +1,17 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.addons.AddonRoutes;
-import io.trireme.deploy.addons.AddonRoutes.Context;
-import io.trireme.deploy.addons.AddonRoutes.Listing;
-import io.trireme.deploy.addons.AddonStatus;
-import io.trireme.deploy.addons.AddonStatus.Finding;
-import io.trireme.deploy.addons.AddonStatus.Phase;
-import io.trireme.deploy.addons.Addons;
-import io.trireme.deploy.addons.Change;
-import io.trireme.deploy.addons.IngressAddon;
-import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.status.StatusTable;
-import io.trireme.deploy.wait.Wait;
+import io.trireme.config.admin.AdminClient;
+import io.trireme.config.wait.Wait;
+import io.trireme.operations.addons.AddonRoutes;
+import io.trireme.operations.addons.AddonRoutes.Context;
+import io.trireme.operations.addons.AddonRoutes.Listing;
+import io.trireme.operations.addons.AddonStatus;
+import io.trireme.operations.addons.AddonStatus.Finding;
+import io.trireme.operations.addons.AddonStatus.Phase;
+import io.trireme.operations.addons.Addons;
+import io.trireme.operations.addons.Change;
+import io.trireme.operations.addons.IngressAddon;
+import io.trireme.operations.status.StatusTable;
 
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -1,12 +1,12 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.addons.AddonStatus;
-import io.trireme.deploy.addons.Change;
-import io.trireme.deploy.addons.ChartRelease;
-import io.trireme.deploy.addons.ManifestFiles;
-import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.config.ConfigException;
+import io.trireme.config.admin.AdminClient;
 import io.trireme.deploy.helm.Helm;
+import io.trireme.operations.addons.AddonStatus;
+import io.trireme.operations.addons.Change;
+import io.trireme.operations.addons.ChartRelease;
+import io.trireme.operations.addons.ManifestFiles;
 
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;

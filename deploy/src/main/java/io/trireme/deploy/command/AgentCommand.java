@@ -3,17 +3,17 @@ package io.trireme.deploy.command;
 import com.sun.security.auth.module.UnixSystem;
 
 import io.trireme.client.ApiClientException;
-import io.trireme.deploy.admin.RejectedException;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.host.AgentHints;
-import io.trireme.deploy.install.MachineFiles;
+import io.trireme.config.ConfigException;
+import io.trireme.config.admin.RejectedException;
 import io.trireme.deploy.memory.SerialHeapLimiter;
-import io.trireme.deploy.upgrade.FactsPublisher;
+import io.trireme.machine.host.AgentHints;
+import io.trireme.machine.install.MachineFiles;
 import io.trireme.node.agent.Agent;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.agent.AgentConfigException;
 import io.trireme.node.agent.NodeMachine;
 import io.trireme.node.agent.RestartingAgent;
+import io.trireme.operations.upgrade.FactsPublisher;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

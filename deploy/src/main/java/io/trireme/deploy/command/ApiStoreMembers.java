@@ -1,10 +1,10 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.admin.ClientErrorException;
-import io.trireme.deploy.members.MemberRequest;
-import io.trireme.deploy.members.MemberRoutes;
-import io.trireme.deploy.members.StoreMember;
+import io.trireme.config.admin.AdminClient;
+import io.trireme.config.admin.ClientErrorException;
+import io.trireme.operations.members.MemberRequest;
+import io.trireme.operations.members.MemberRoutes;
+import io.trireme.operations.members.StoreMember;
 
 import tools.jackson.databind.JsonNode;
 

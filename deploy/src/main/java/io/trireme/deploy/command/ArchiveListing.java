@@ -1,8 +1,8 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.archive.ArchiveSource;
-import io.trireme.deploy.config.ArchiveUrl;
-import io.trireme.deploy.status.StatusTable;
+import io.trireme.config.ArchiveUrl;
+import io.trireme.operations.status.StatusTable;
+import io.trireme.protection.archive.ArchiveSource;
 
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.archive.ArchiveRoutes;
-import io.trireme.deploy.archive.ArchiveStatus;
-import io.trireme.deploy.status.StatusReader;
+import io.trireme.operations.status.StatusReader;
+import io.trireme.protection.archive.ArchiveRoutes;
+import io.trireme.protection.archive.ArchiveStatus;
 
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -1,10 +1,10 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.archive.ArchiveRoutes;
-import io.trireme.deploy.archive.ArchiveStatus;
-import io.trireme.deploy.status.ServerStatus;
-import io.trireme.deploy.status.StatusReader;
-import io.trireme.deploy.status.StatusTable;
+import io.trireme.operations.status.ServerStatus;
+import io.trireme.operations.status.StatusReader;
+import io.trireme.operations.status.StatusTable;
+import io.trireme.protection.archive.ArchiveRoutes;
+import io.trireme.protection.archive.ArchiveStatus;
 import io.trireme.store.ClusterVersion;
 
 import java.io.IOException;

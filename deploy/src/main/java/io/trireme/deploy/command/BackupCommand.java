@@ -1,14 +1,14 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.admin.RejectedException;
-import io.trireme.deploy.backup.BackupDirectory;
-import io.trireme.deploy.backups.BackupInventory;
-import io.trireme.deploy.backups.BackupRoutes;
-import io.trireme.deploy.config.ArchiveUrl;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.pki.RecoveryKeys;
+import io.trireme.config.ArchiveUrl;
+import io.trireme.config.ConfigException;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.admin.AdminClient;
+import io.trireme.config.admin.RejectedException;
+import io.trireme.config.pki.RecoveryKeys;
+import io.trireme.operations.backups.BackupInventory;
+import io.trireme.operations.backups.BackupRoutes;
+import io.trireme.protection.backup.BackupDirectory;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,13 +1,13 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.backup.BackupTransfer;
-import io.trireme.deploy.backup.NewFile;
-import io.trireme.deploy.backup.RestorePoint;
-import io.trireme.deploy.backups.BackupRoutes;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.pki.EncryptionKey;
-import io.trireme.deploy.pki.RecoveryKeys;
+import io.trireme.config.ConfigException;
+import io.trireme.config.admin.AdminClient;
+import io.trireme.config.pki.EncryptionKey;
+import io.trireme.config.pki.RecoveryKeys;
+import io.trireme.operations.backups.BackupRoutes;
+import io.trireme.protection.backup.BackupTransfer;
+import io.trireme.protection.backup.NewFile;
+import io.trireme.protection.backup.RestorePoint;
 import io.trireme.store.backup.BackupFileException;
 import io.trireme.store.etcd.BackupDownload;
 import io.trireme.store.etcd.EtcdTls;

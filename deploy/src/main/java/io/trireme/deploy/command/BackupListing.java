@@ -1,14 +1,14 @@
 package io.trireme.deploy.command;
 
 import io.trireme.client.ApiCall;
-import io.trireme.deploy.archive.ArchiveSource;
-import io.trireme.deploy.backups.BackupInventory;
-import io.trireme.deploy.backups.BackupRoutes;
-import io.trireme.deploy.config.CommandHint;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.config.ShellText;
-import io.trireme.deploy.status.StatusTable;
+import io.trireme.config.CommandHint;
+import io.trireme.config.ConfigException;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.ShellText;
+import io.trireme.operations.backups.BackupInventory;
+import io.trireme.operations.backups.BackupRoutes;
+import io.trireme.operations.status.StatusTable;
+import io.trireme.protection.archive.ArchiveSource;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.config.ArchiveUrl;
+import io.trireme.config.ArchiveUrl;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

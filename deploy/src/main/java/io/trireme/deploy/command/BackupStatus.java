@@ -1,11 +1,11 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.admin.ErrorResponseException;
-import io.trireme.deploy.archive.ArchiveRoutes;
-import io.trireme.deploy.archive.ArchiveStatus;
-import io.trireme.deploy.backups.BackupRoutes;
-import io.trireme.deploy.status.StatusTable;
+import io.trireme.config.admin.AdminClient;
+import io.trireme.config.admin.ErrorResponseException;
+import io.trireme.operations.backups.BackupRoutes;
+import io.trireme.operations.status.StatusTable;
+import io.trireme.protection.archive.ArchiveRoutes;
+import io.trireme.protection.archive.ArchiveStatus;
 
 import java.io.IOException;
 import java.time.InstantSource;

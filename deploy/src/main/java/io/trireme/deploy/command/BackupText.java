@@ -1,6 +1,6 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.backup.RestorePoint;
+import io.trireme.protection.backup.RestorePoint;
 import io.trireme.store.backup.BackupSummary;
 
 import tools.jackson.databind.node.ObjectNode;

@@ -1,10 +1,10 @@
 package io.trireme.deploy.command;
 
 import io.trireme.client.tls.TlsContexts;
+import io.trireme.config.ConfigException;
+import io.trireme.config.HostPort;
 import io.trireme.deploy.balancer.Balancer;
-import io.trireme.deploy.certificates.Reloaded;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.HostPort;
+import io.trireme.operations.certificates.Reloaded;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,7 +1,7 @@
 package io.trireme.deploy.command;
 
 import io.trireme.client.http.HttpTransportConfig;
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.config.ConfigException;
 
 import java.io.IOException;
 import java.nio.file.Files;

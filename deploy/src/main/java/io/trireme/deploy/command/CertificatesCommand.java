@@ -1,14 +1,14 @@
 package io.trireme.deploy.command;
 
 import io.trireme.client.ApiCall;
-import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.admin.RejectedException;
-import io.trireme.deploy.certificates.CertificateReport;
-import io.trireme.deploy.certificates.CertificateReport.Row;
-import io.trireme.deploy.certificates.CertificateRoutes;
-import io.trireme.deploy.install.LocalProblems;
-import io.trireme.deploy.install.MachineFiles;
-import io.trireme.deploy.pki.AdminKubeconfig;
+import io.trireme.config.admin.AdminClient;
+import io.trireme.config.admin.RejectedException;
+import io.trireme.config.pki.AdminKubeconfig;
+import io.trireme.machine.install.LocalProblems;
+import io.trireme.machine.install.MachineFiles;
+import io.trireme.operations.certificates.CertificateReport;
+import io.trireme.operations.certificates.CertificateReport.Row;
+import io.trireme.operations.certificates.CertificateRoutes;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

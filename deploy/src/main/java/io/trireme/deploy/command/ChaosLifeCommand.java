@@ -13,9 +13,9 @@ import io.trireme.chaos.report.LifeSummary;
 import io.trireme.chaos.report.Report;
 import io.trireme.chaos.run.Progress;
 import io.trireme.chaos.targets.Launcher;
-import io.trireme.deploy.config.CommandHint;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.ShellText;
+import io.trireme.config.CommandHint;
+import io.trireme.config.ConfigException;
+import io.trireme.config.ShellText;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

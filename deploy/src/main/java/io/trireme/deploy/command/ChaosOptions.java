@@ -1,9 +1,9 @@
 package io.trireme.deploy.command;
 
 import io.trireme.chaos.targets.Launcher;
-import io.trireme.deploy.cluster.NodeRuntime;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.ShellText;
+import io.trireme.config.ConfigException;
+import io.trireme.config.ShellText;
+import io.trireme.machine.cluster.NodeRuntime;
 
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;

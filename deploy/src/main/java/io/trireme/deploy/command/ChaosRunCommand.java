@@ -12,9 +12,9 @@ import io.trireme.chaos.targets.LocalTarget;
 import io.trireme.chaos.targets.NotRunException;
 import io.trireme.chaos.targets.TargetFile;
 import io.trireme.chaos.targets.TargetFileException;
-import io.trireme.deploy.config.CommandHint;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.ShellText;
+import io.trireme.config.CommandHint;
+import io.trireme.config.ConfigException;
+import io.trireme.config.ShellText;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

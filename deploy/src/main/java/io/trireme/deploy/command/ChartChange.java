@@ -1,12 +1,12 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.addons.AddonRoutes.Context;
-import io.trireme.deploy.addons.AddonStatus.Finding;
-import io.trireme.deploy.addons.AddonStatus.Phase;
-import io.trireme.deploy.addons.Change;
-import io.trireme.deploy.addons.ChartRelease;
-import io.trireme.deploy.admin.AdminClient;
+import io.trireme.config.admin.AdminClient;
 import io.trireme.deploy.helm.Helm;
+import io.trireme.operations.addons.AddonRoutes.Context;
+import io.trireme.operations.addons.AddonStatus.Finding;
+import io.trireme.operations.addons.AddonStatus.Phase;
+import io.trireme.operations.addons.Change;
+import io.trireme.operations.addons.ChartRelease;
 
 import java.io.IOException;
 import java.time.Instant;

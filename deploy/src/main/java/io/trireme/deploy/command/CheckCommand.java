@@ -1,15 +1,15 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.admin.Endpoint;
-import io.trireme.deploy.admin.ServerDiscovery;
-import io.trireme.deploy.check.CheckReport;
-import io.trireme.deploy.check.ClusterCheck;
-import io.trireme.deploy.check.StorageEngine;
-import io.trireme.deploy.check.StorageReport;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.install.Machine;
-import io.trireme.deploy.install.MachineCheck;
+import io.trireme.config.ConfigException;
+import io.trireme.config.admin.Endpoint;
+import io.trireme.config.admin.ServerDiscovery;
+import io.trireme.machine.install.Machine;
+import io.trireme.machine.install.MachineCheck;
 import io.trireme.node.agent.AgentConfigException;
+import io.trireme.operations.check.CheckReport;
+import io.trireme.operations.check.ClusterCheck;
+import io.trireme.operations.check.StorageEngine;
+import io.trireme.operations.check.StorageReport;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,6 +1,6 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.config.ConfigException;
 import io.trireme.node.kubelet.CloudConfig;
 import io.trireme.node.kubelet.image.CredentialProviderConfig;
 

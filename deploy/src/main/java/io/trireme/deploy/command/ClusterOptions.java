@@ -1,8 +1,8 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.DefaultCluster;
+import io.trireme.config.ConfigException;
+import io.trireme.config.DefaultCluster;
+import io.trireme.machine.cluster.LocalCluster;
 
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;

@@ -3,16 +3,16 @@ package io.trireme.deploy.command;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Comparators;
 
-import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.admin.Endpoint;
-import io.trireme.deploy.admin.RejectedException;
-import io.trireme.deploy.admin.RemoteCluster;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.CommandHint;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.config.ShellText;
-import io.trireme.deploy.status.StatusReader;
+import io.trireme.config.CommandHint;
+import io.trireme.config.ConfigException;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.ShellText;
+import io.trireme.config.admin.AdminClient;
+import io.trireme.config.admin.Endpoint;
+import io.trireme.config.admin.RejectedException;
+import io.trireme.config.admin.RemoteCluster;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.operations.status.StatusReader;
 
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;

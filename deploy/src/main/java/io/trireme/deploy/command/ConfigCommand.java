@@ -1,13 +1,13 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.config.ConfigKeys;
-import io.trireme.deploy.config.SettingValue;
-import io.trireme.deploy.settings.SettingsChange;
-import io.trireme.deploy.settings.SettingsRoute;
-import io.trireme.deploy.settings.SettingsView;
-import io.trireme.deploy.settings.SettingsView.Document;
-import io.trireme.deploy.settings.SettingsView.Row;
-import io.trireme.deploy.status.StatusTable;
+import io.trireme.config.ConfigKeys;
+import io.trireme.config.SettingValue;
+import io.trireme.operations.settings.SettingsChange;
+import io.trireme.operations.settings.SettingsRoute;
+import io.trireme.operations.settings.SettingsView;
+import io.trireme.operations.settings.SettingsView.Document;
+import io.trireme.operations.settings.SettingsView.Row;
+import io.trireme.operations.status.StatusTable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,8 +1,8 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.console.ConsoleProxy;
-import io.trireme.deploy.console.ProxyAccess;
-import io.trireme.deploy.console.Upstreams;
+import io.trireme.server.console.ConsoleProxy;
+import io.trireme.server.console.ProxyAccess;
+import io.trireme.server.console.Upstreams;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,12 +1,12 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.cluster.ClusterLayout;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.DefaultCluster;
-import io.trireme.deploy.config.ShellText;
-import io.trireme.deploy.install.MachineFiles;
-import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.config.ConfigException;
+import io.trireme.config.DefaultCluster;
+import io.trireme.config.ShellText;
+import io.trireme.config.pki.ClusterPki;
+import io.trireme.machine.cluster.ClusterLayout;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.machine.install.MachineFiles;
 
 import java.io.File;
 import java.io.IOException;

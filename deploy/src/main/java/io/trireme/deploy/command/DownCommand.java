@@ -1,7 +1,7 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.localnodes.ContainerdCluster;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.machine.localnodes.ContainerdCluster;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,6 +1,6 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.restart.DrainLoss;
+import io.trireme.operations.restart.DrainLoss;
 
 import picocli.CommandLine.Option;
 

@@ -1,13 +1,13 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.address.Membership;
-import io.trireme.deploy.admin.RejectedException;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.HostPort;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.pki.ClusterPki;
-import io.trireme.deploy.pki.ClusterPki.ClientFiles;
+import io.trireme.config.ConfigException;
+import io.trireme.config.HostPort;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.admin.RejectedException;
+import io.trireme.config.pki.ClusterPki;
+import io.trireme.config.pki.ClusterPki.ClientFiles;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.operations.address.Membership;
 import io.trireme.store.etcd.EtcdTls;
 
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.HostPort;
-import io.trireme.deploy.members.MemberRequest;
-import io.trireme.deploy.members.StoreMember;
+import io.trireme.config.ConfigException;
+import io.trireme.config.HostPort;
+import io.trireme.operations.members.MemberRequest;
+import io.trireme.operations.members.StoreMember;
 import io.trireme.store.etcd.MemberCallException;
 import io.trireme.store.etcd.MemberCallException.Kind;
 import io.trireme.store.etcd.MembersClient;

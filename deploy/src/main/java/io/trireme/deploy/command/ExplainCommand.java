@@ -1,11 +1,11 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.scheduling.ExplainRoute;
-import io.trireme.deploy.scheduling.ExplanationText;
-import io.trireme.deploy.scheduling.NodeLoss;
-import io.trireme.deploy.scheduling.NodeLossText;
+import io.trireme.config.admin.AdminClient;
 import io.trireme.scheduler.explain.Explanation;
+import io.trireme.server.scheduling.ExplainRoute;
+import io.trireme.server.scheduling.ExplanationText;
+import io.trireme.server.scheduling.NodeLoss;
+import io.trireme.server.scheduling.NodeLossText;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -2,10 +2,10 @@ package io.trireme.deploy.command;
 
 import io.trireme.client.ApiClient;
 import io.trireme.client.http.HttpTransport;
+import io.trireme.config.ConfigException;
 import io.trireme.controllers.loadbalancer.AddressPool;
 import io.trireme.controllers.loadbalancer.HaproxyProvider;
 import io.trireme.controllers.loadbalancer.LoadBalancerController;
-import io.trireme.deploy.config.ConfigException;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

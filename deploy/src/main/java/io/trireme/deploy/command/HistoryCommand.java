@@ -1,12 +1,12 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.archive.RestoreTarget;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.history.ChangeList;
-import io.trireme.deploy.history.HistoryClient;
-import io.trireme.deploy.history.HistoryQuery;
-import io.trireme.deploy.history.HistoryText;
-import io.trireme.deploy.history.ObjectHistory;
+import io.trireme.config.ConfigException;
+import io.trireme.protection.archive.RestoreTarget;
+import io.trireme.protection.history.ChangeList;
+import io.trireme.protection.history.HistoryClient;
+import io.trireme.protection.history.HistoryQuery;
+import io.trireme.protection.history.HistoryText;
+import io.trireme.protection.history.ObjectHistory;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -4,11 +4,11 @@ import com.codahale.metrics.MetricRegistry;
 
 import io.trireme.client.ApiClient;
 import io.trireme.client.tls.TlsContexts;
-import io.trireme.deploy.certificates.Reloaded;
-import io.trireme.deploy.loop.RetryLoop;
-import io.trireme.deploy.pki.CertificateCheck;
+import io.trireme.config.loop.RetryLoop;
+import io.trireme.config.pki.CertificateCheck;
 import io.trireme.node.hollow.HollowNode;
 import io.trireme.node.hollow.HollowNodeConfig;
+import io.trireme.operations.certificates.Reloaded;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,9 +1,9 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.admin.RejectedException;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.CommandHint;
-import io.trireme.deploy.localnodes.ContainerdCluster;
+import io.trireme.config.CommandHint;
+import io.trireme.config.admin.RejectedException;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.machine.localnodes.ContainerdCluster;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

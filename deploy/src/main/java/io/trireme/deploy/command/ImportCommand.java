@@ -1,9 +1,9 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.ShellText;
-import io.trireme.deploy.importing.Import;
-import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.config.ConfigException;
+import io.trireme.config.ShellText;
+import io.trireme.config.pki.RecoveryKey;
+import io.trireme.protection.importing.Import;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,10 +1,10 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.importing.Import;
-import io.trireme.deploy.importing.Omissions;
-import io.trireme.deploy.pki.ClusterPki.ClientFiles;
-import io.trireme.deploy.pki.ImportedPki;
+import io.trireme.config.ConfigException;
+import io.trireme.config.pki.ClusterPki.ClientFiles;
+import io.trireme.config.pki.ImportedPki;
+import io.trireme.protection.importing.Import;
+import io.trireme.protection.importing.Omissions;
 
 import picocli.CommandLine.Option;
 

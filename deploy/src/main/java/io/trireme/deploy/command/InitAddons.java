@@ -1,13 +1,13 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.addons.Addons;
-import io.trireme.deploy.addons.Change;
-import io.trireme.deploy.addons.ManifestFiles;
-import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.admin.Endpoint;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.wait.Wait;
+import io.trireme.config.ConfigException;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.admin.AdminClient;
+import io.trireme.config.admin.Endpoint;
+import io.trireme.config.wait.Wait;
+import io.trireme.operations.addons.Addons;
+import io.trireme.operations.addons.Change;
+import io.trireme.operations.addons.ManifestFiles;
 
 import picocli.CommandLine.Option;
 

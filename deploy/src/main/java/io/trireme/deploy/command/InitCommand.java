@@ -1,17 +1,17 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.check.CheckReport;
-import io.trireme.deploy.config.ArchiveUrl;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.install.ExpectedNodes;
-import io.trireme.deploy.install.HaPreset;
-import io.trireme.deploy.install.Init;
-import io.trireme.deploy.install.Machine;
-import io.trireme.deploy.install.MachineFiles;
-import io.trireme.deploy.install.MachineSpec;
-import io.trireme.deploy.install.PreparedSecrets;
-import io.trireme.deploy.install.Restore;
-import io.trireme.deploy.install.Unattended;
+import io.trireme.config.ArchiveUrl;
+import io.trireme.config.ConfigException;
+import io.trireme.machine.install.ExpectedNodes;
+import io.trireme.machine.install.HaPreset;
+import io.trireme.machine.install.Init;
+import io.trireme.machine.install.Machine;
+import io.trireme.machine.install.MachineFiles;
+import io.trireme.machine.install.MachineSpec;
+import io.trireme.machine.install.PreparedSecrets;
+import io.trireme.machine.install.Restore;
+import io.trireme.machine.install.Unattended;
+import io.trireme.operations.check.CheckReport;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

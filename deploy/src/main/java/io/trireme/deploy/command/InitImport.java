@@ -1,18 +1,18 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.backup.RestorePoint;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.ConfigKeys;
-import io.trireme.deploy.config.ShellText;
-import io.trireme.deploy.importing.Import;
-import io.trireme.deploy.importing.ImportedSettings;
-import io.trireme.deploy.install.Init;
-import io.trireme.deploy.install.Machine;
-import io.trireme.deploy.install.MachineFiles;
-import io.trireme.deploy.install.MachineSpec;
-import io.trireme.deploy.install.Restore;
-import io.trireme.deploy.pki.PrivateFolder;
-import io.trireme.deploy.pki.RecoveryKeys;
+import io.trireme.config.ConfigException;
+import io.trireme.config.ConfigKeys;
+import io.trireme.config.ShellText;
+import io.trireme.config.pki.PrivateFolder;
+import io.trireme.config.pki.RecoveryKeys;
+import io.trireme.machine.install.Init;
+import io.trireme.machine.install.Machine;
+import io.trireme.machine.install.MachineFiles;
+import io.trireme.machine.install.MachineSpec;
+import io.trireme.machine.install.Restore;
+import io.trireme.protection.backup.RestorePoint;
+import io.trireme.protection.importing.Import;
+import io.trireme.protection.importing.ImportedSettings;
 
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;

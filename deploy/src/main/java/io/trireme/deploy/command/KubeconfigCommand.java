@@ -3,13 +3,13 @@ package io.trireme.deploy.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.codec.YamlTrees;
-import io.trireme.deploy.config.HostPort;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.config.ShellText;
-import io.trireme.deploy.join.KubeconfigText;
-import io.trireme.deploy.pki.CertificateAuthority.Subject;
-import io.trireme.deploy.pki.Issued;
-import io.trireme.deploy.pki.UserCertificate;
+import io.trireme.config.HostPort;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.ShellText;
+import io.trireme.config.pki.CertificateAuthority.Subject;
+import io.trireme.config.pki.Issued;
+import io.trireme.config.pki.UserCertificate;
+import io.trireme.operations.join.KubeconfigText;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,7 +1,7 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.admin.RejectedException;
-import io.trireme.deploy.members.StoreMember;
+import io.trireme.config.admin.RejectedException;
+import io.trireme.operations.members.StoreMember;
 
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.install.Leave;
+import io.trireme.machine.install.Leave;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

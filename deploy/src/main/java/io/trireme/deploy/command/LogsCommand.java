@@ -1,9 +1,9 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.admin.RejectedException;
-import io.trireme.deploy.cluster.ClusterProcesses;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.config.ConfigException;
+import io.trireme.config.admin.RejectedException;
+import io.trireme.machine.cluster.ClusterProcesses;
+import io.trireme.machine.cluster.LocalCluster;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,13 +1,13 @@
 package io.trireme.deploy.command;
 
 import io.trireme.api.names.IpAddress;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.HostPort;
-import io.trireme.deploy.config.PathKeys;
-import io.trireme.deploy.config.VirtualIpSettings;
-import io.trireme.deploy.install.MachineAddress;
-import io.trireme.deploy.install.MachineSpec;
-import io.trireme.deploy.install.PreparedSecrets;
+import io.trireme.config.ConfigException;
+import io.trireme.config.HostPort;
+import io.trireme.config.PathKeys;
+import io.trireme.config.VirtualIpSettings;
+import io.trireme.machine.install.MachineAddress;
+import io.trireme.machine.install.MachineSpec;
+import io.trireme.machine.install.PreparedSecrets;
 
 import picocli.CommandLine.Option;
 

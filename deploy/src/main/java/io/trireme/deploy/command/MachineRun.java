@@ -2,13 +2,13 @@ package io.trireme.deploy.command;
 
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
-import io.trireme.deploy.check.CheckReport;
-import io.trireme.deploy.check.ClusterCheck;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.install.Machine;
-import io.trireme.deploy.install.MachineCheck;
+import io.trireme.config.ConfigException;
+import io.trireme.machine.install.Machine;
+import io.trireme.machine.install.MachineCheck;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.agent.AgentConfigException;
+import io.trireme.operations.check.CheckReport;
+import io.trireme.operations.check.ClusterCheck;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;

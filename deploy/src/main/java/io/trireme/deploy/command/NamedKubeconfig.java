@@ -3,11 +3,11 @@ package io.trireme.deploy.command;
 import io.trireme.api.io.KubeconfigContext;
 import io.trireme.api.pem.Pem;
 import io.trireme.client.kubeconfig.KubeconfigCredentials;
-import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.admin.Endpoint;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.HostPort;
-import io.trireme.deploy.config.ServerConfig;
+import io.trireme.config.ConfigException;
+import io.trireme.config.HostPort;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.admin.AdminClient;
+import io.trireme.config.admin.Endpoint;
 
 import tools.jackson.databind.JsonNode;
 

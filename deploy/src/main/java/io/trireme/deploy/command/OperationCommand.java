@@ -1,12 +1,12 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.install.InstalledServices;
-import io.trireme.deploy.install.MachineFiles;
-import io.trireme.deploy.operations.OperationStatus;
-import io.trireme.deploy.operations.Operations.Control;
-import io.trireme.deploy.operations.OperationsClient;
+import io.trireme.config.ConfigException;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.machine.install.InstalledServices;
+import io.trireme.machine.install.MachineFiles;
+import io.trireme.operations.OperationStatus;
+import io.trireme.operations.Operations.Control;
+import io.trireme.operations.OperationsClient;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,14 +1,14 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.admin.ClientErrorException;
-import io.trireme.deploy.admin.RejectedException;
+import io.trireme.config.admin.AdminClient;
+import io.trireme.config.admin.ClientErrorException;
+import io.trireme.config.admin.RejectedException;
 import io.trireme.deploy.command.OperationWatch.Report;
-import io.trireme.deploy.operations.Operations.Request;
-import io.trireme.deploy.operations.Operations.Submission;
-import io.trireme.deploy.operations.OperationsClient;
-import io.trireme.deploy.operations.Plan;
-import io.trireme.deploy.operations.Step;
+import io.trireme.operations.Operations.Request;
+import io.trireme.operations.Operations.Submission;
+import io.trireme.operations.OperationsClient;
+import io.trireme.operations.Plan;
+import io.trireme.operations.Step;
 
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

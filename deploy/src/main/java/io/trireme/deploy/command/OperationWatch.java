@@ -1,12 +1,12 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.operations.OperationStatus;
-import io.trireme.deploy.operations.OperationsClient;
-import io.trireme.deploy.operations.Plan;
-import io.trireme.deploy.operations.Progress;
-import io.trireme.deploy.operations.Progress.Phase;
-import io.trireme.deploy.operations.Step;
-import io.trireme.deploy.wait.Wait;
+import io.trireme.config.wait.Wait;
+import io.trireme.operations.OperationStatus;
+import io.trireme.operations.OperationsClient;
+import io.trireme.operations.Plan;
+import io.trireme.operations.Progress;
+import io.trireme.operations.Progress.Phase;
+import io.trireme.operations.Step;
 
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

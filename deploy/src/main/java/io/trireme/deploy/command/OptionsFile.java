@@ -4,7 +4,7 @@ import io.trireme.api.codec.YamlTabs;
 import io.trireme.api.codec.YamlTrees;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.text.TextFiles;
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.config.ConfigException;
 
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.YAMLException;

@@ -1,13 +1,13 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.address.Membership;
-import io.trireme.deploy.admin.Endpoint;
-import io.trireme.deploy.admin.ServerDiscovery.Server;
-import io.trireme.deploy.cluster.ClusterLayout;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.cluster.LocalStatus;
-import io.trireme.deploy.config.HostPort;
-import io.trireme.deploy.config.ServerConfig;
+import io.trireme.config.HostPort;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.admin.Endpoint;
+import io.trireme.config.admin.ServerDiscovery.Server;
+import io.trireme.machine.cluster.ClusterLayout;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.machine.cluster.LocalStatus;
+import io.trireme.operations.address.Membership;
 
 import java.io.IOException;
 import java.nio.file.Files;

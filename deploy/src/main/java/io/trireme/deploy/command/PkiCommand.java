@@ -1,11 +1,11 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.pki.ClusterPki;
-import io.trireme.deploy.pki.EncryptionKey;
-import io.trireme.deploy.pki.ExistingCluster;
-import io.trireme.deploy.pki.Issued;
-import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.config.ConfigException;
+import io.trireme.config.pki.ClusterPki;
+import io.trireme.config.pki.EncryptionKey;
+import io.trireme.config.pki.ExistingCluster;
+import io.trireme.config.pki.Issued;
+import io.trireme.config.pki.RecoveryKey;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -4,7 +4,7 @@ import io.trireme.client.ApiCall;
 import io.trireme.client.ApiResponse;
 import io.trireme.client.ApiStream;
 import io.trireme.client.ApiTransport;
-import io.trireme.deploy.certificates.Reloaded;
+import io.trireme.operations.certificates.Reloaded;
 
 import javax.net.ssl.SSLContext;
 

@@ -1,10 +1,10 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.install.Machine;
-import io.trireme.deploy.install.MachineFiles;
-import io.trireme.deploy.install.Recover;
-import io.trireme.deploy.install.RejoinCommands;
+import io.trireme.config.ConfigException;
+import io.trireme.machine.install.Machine;
+import io.trireme.machine.install.MachineFiles;
+import io.trireme.machine.install.Recover;
+import io.trireme.machine.install.RejoinCommands;
 import io.trireme.store.ratis.files.DataFolderException;
 
 import picocli.CommandLine.Command;

@@ -1,6 +1,6 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.localnodes.PortRelay;
+import io.trireme.machine.localnodes.PortRelay;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -2,12 +2,12 @@ package io.trireme.deploy.command;
 
 import io.trireme.api.io.KubeconfigContext;
 import io.trireme.api.pem.ClusterTrust;
-import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.admin.RejectedException;
-import io.trireme.deploy.backup.NewFile;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.pki.UserCertificate;
-import io.trireme.deploy.rotation.CredentialRoute;
+import io.trireme.config.ConfigException;
+import io.trireme.config.admin.AdminClient;
+import io.trireme.config.admin.RejectedException;
+import io.trireme.config.pki.UserCertificate;
+import io.trireme.operations.rotation.CredentialRoute;
+import io.trireme.protection.backup.NewFile;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,9 +1,9 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.restart.DrainLoss;
-import io.trireme.deploy.restart.RestartKind;
-import io.trireme.deploy.restart.RestartKind.Scope;
+import io.trireme.config.ConfigException;
+import io.trireme.operations.restart.DrainLoss;
+import io.trireme.operations.restart.RestartKind;
+import io.trireme.operations.restart.RestartKind.Scope;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

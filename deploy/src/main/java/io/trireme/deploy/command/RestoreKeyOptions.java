@@ -1,11 +1,11 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.backup.RestorePoint;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.EncryptionSettings;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.pki.EncryptionKey;
-import io.trireme.deploy.settings.stored.ConfiguredFiles;
+import io.trireme.config.ConfigException;
+import io.trireme.config.EncryptionSettings;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.pki.EncryptionKey;
+import io.trireme.config.stored.ConfiguredFiles;
+import io.trireme.protection.backup.RestorePoint;
 
 import picocli.CommandLine.Option;
 

@@ -1,15 +1,15 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.backup.RestorePoint;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.cluster.LocalSettings;
-import io.trireme.deploy.cluster.RestoredCluster;
-import io.trireme.deploy.config.CommandHint;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.install.OldServers;
-import io.trireme.deploy.pki.ClusterPki;
-import io.trireme.deploy.recovery.Founding;
+import io.trireme.config.CommandHint;
+import io.trireme.config.ConfigException;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.pki.ClusterPki;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.machine.cluster.LocalSettings;
+import io.trireme.machine.cluster.RestoredCluster;
+import io.trireme.machine.install.OldServers;
+import io.trireme.operations.recovery.Founding;
+import io.trireme.protection.backup.RestorePoint;
 import io.trireme.store.Revision;
 import io.trireme.store.backup.BackupFileException;
 import io.trireme.store.backup.BackupSummary;

@@ -1,13 +1,13 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.archive.ArchiveSource;
-import io.trireme.deploy.archive.DamagedFileException;
-import io.trireme.deploy.archive.Replay;
-import io.trireme.deploy.archive.RestoreTarget;
-import io.trireme.deploy.backup.RestorePoint;
-import io.trireme.deploy.config.ArchiveUrl;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.pki.RecoveryKeys;
+import io.trireme.config.ArchiveUrl;
+import io.trireme.config.ConfigException;
+import io.trireme.config.pki.RecoveryKeys;
+import io.trireme.protection.archive.ArchiveSource;
+import io.trireme.protection.archive.DamagedFileException;
+import io.trireme.protection.archive.Replay;
+import io.trireme.protection.archive.RestoreTarget;
+import io.trireme.protection.backup.RestorePoint;
 import io.trireme.store.backup.BackupFileException;
 
 import picocli.CommandLine.Model.CommandSpec;

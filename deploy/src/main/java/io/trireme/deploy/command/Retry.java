@@ -1,8 +1,8 @@
 package io.trireme.deploy.command;
 
 import io.trireme.client.ApiUnreachableException;
-import io.trireme.deploy.admin.ClientErrorException;
-import io.trireme.deploy.wait.Wait;
+import io.trireme.config.admin.ClientErrorException;
+import io.trireme.config.wait.Wait;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.admin.RejectedException;
-import io.trireme.deploy.rotation.RotationPlans;
-import io.trireme.deploy.rotation.RotationReport;
+import io.trireme.config.admin.AdminClient;
+import io.trireme.config.admin.RejectedException;
+import io.trireme.operations.rotation.RotationPlans;
+import io.trireme.operations.rotation.RotationReport;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -2,9 +2,9 @@ package io.trireme.deploy.command;
 
 import io.trireme.api.pem.ClusterTrust;
 import io.trireme.api.pem.Pem;
-import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.admin.ErrorResponseException;
-import io.trireme.deploy.rotation.CredentialRoute;
+import io.trireme.config.admin.AdminClient;
+import io.trireme.config.admin.ErrorResponseException;
+import io.trireme.operations.rotation.CredentialRoute;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

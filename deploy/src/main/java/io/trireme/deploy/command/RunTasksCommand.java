@@ -1,11 +1,11 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.host.Host;
-import io.trireme.deploy.host.HostExtension;
-import io.trireme.deploy.host.Runner;
-import io.trireme.deploy.host.rotation.KubeconfigRenewal;
-import io.trireme.deploy.host.settings.SettingsRestart;
-import io.trireme.deploy.host.upgrade.UpgradeExtension;
+import io.trireme.machine.host.Host;
+import io.trireme.machine.host.HostExtension;
+import io.trireme.machine.host.Runner;
+import io.trireme.machine.host.rotation.KubeconfigRenewal;
+import io.trireme.machine.host.settings.SettingsRestart;
+import io.trireme.machine.host.upgrade.UpgradeExtension;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -1,7 +1,7 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.pki.PrivateFolder;
+import io.trireme.config.ConfigException;
+import io.trireme.config.pki.PrivateFolder;
 
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,18 +1,18 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.admin.RejectedException;
-import io.trireme.deploy.backup.NewFile;
-import io.trireme.deploy.backups.BackupRoutes;
-import io.trireme.deploy.encryption.SecretsRoutes;
-import io.trireme.deploy.encryption.SecretsStatus;
-import io.trireme.deploy.encryption.SecretsStatus.Progress;
-import io.trireme.deploy.pki.EncryptionKey;
-import io.trireme.deploy.pki.RecoveryKey;
-import io.trireme.deploy.pki.RecoveryKeys;
-import io.trireme.deploy.rotation.RecoveryKeyRotation;
-import io.trireme.deploy.status.ServerStatus;
-import io.trireme.deploy.status.StatusReader;
+import io.trireme.config.admin.AdminClient;
+import io.trireme.config.admin.RejectedException;
+import io.trireme.config.pki.EncryptionKey;
+import io.trireme.config.pki.RecoveryKey;
+import io.trireme.config.pki.RecoveryKeys;
+import io.trireme.operations.backups.BackupRoutes;
+import io.trireme.operations.rotation.RecoveryKeyRotation;
+import io.trireme.operations.status.ServerStatus;
+import io.trireme.operations.status.StatusReader;
+import io.trireme.protection.backup.NewFile;
+import io.trireme.protection.encryption.SecretsRoutes;
+import io.trireme.protection.encryption.SecretsStatus;
+import io.trireme.protection.encryption.SecretsStatus.Progress;
 import io.trireme.store.ClusterVersion;
 
 import picocli.CommandLine.Command;

@@ -1,9 +1,9 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.encryption.SecretsStatus;
-import io.trireme.deploy.pki.RecoveryKey;
-import io.trireme.deploy.pki.RecoveryKeys;
-import io.trireme.deploy.status.StatusTable;
+import io.trireme.config.pki.RecoveryKey;
+import io.trireme.config.pki.RecoveryKeys;
+import io.trireme.operations.status.StatusTable;
+import io.trireme.protection.encryption.SecretsStatus;
 
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,7 +1,7 @@
 package io.trireme.deploy.command;
 
 import io.trireme.client.ApiCall;
-import io.trireme.deploy.admin.AdminClient;
+import io.trireme.config.admin.AdminClient;
 
 import java.io.IOException;
 import java.util.ArrayList;

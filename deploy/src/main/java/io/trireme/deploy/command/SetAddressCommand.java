@@ -1,12 +1,12 @@
 package io.trireme.deploy.command;
 
 import io.trireme.api.names.IpAddress;
-import io.trireme.deploy.address.AddressChange;
-import io.trireme.deploy.admin.RejectedException;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.install.Machine;
-import io.trireme.deploy.install.MachineFiles;
-import io.trireme.deploy.install.WorkerAddress;
+import io.trireme.config.ConfigException;
+import io.trireme.config.admin.RejectedException;
+import io.trireme.machine.install.Machine;
+import io.trireme.machine.install.MachineFiles;
+import io.trireme.machine.install.WorkerAddress;
+import io.trireme.operations.address.AddressChange;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

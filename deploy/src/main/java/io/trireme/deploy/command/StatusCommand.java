@@ -1,12 +1,12 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.cluster.LocalStatus;
-import io.trireme.deploy.config.DefaultCluster;
-import io.trireme.deploy.install.MachineFiles;
-import io.trireme.deploy.status.ClusterStatus;
-import io.trireme.deploy.status.LocalNodeStatus;
-import io.trireme.deploy.status.StatusReader;
-import io.trireme.deploy.status.StatusTable;
+import io.trireme.config.DefaultCluster;
+import io.trireme.machine.cluster.LocalStatus;
+import io.trireme.machine.install.MachineFiles;
+import io.trireme.operations.status.ClusterStatus;
+import io.trireme.operations.status.LocalNodeStatus;
+import io.trireme.operations.status.StatusReader;
+import io.trireme.operations.status.StatusTable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,15 +1,15 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.cluster.LocalStatus;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.install.InstalledServices;
-import io.trireme.deploy.install.LocalProblems;
-import io.trireme.deploy.install.MachineFiles;
-import io.trireme.deploy.report.Problem;
-import io.trireme.deploy.status.ClusterStatus;
-import io.trireme.deploy.status.Diagnosis;
-import io.trireme.deploy.status.RecoveryAdvice;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.report.Problem;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.machine.cluster.LocalStatus;
+import io.trireme.machine.install.InstalledServices;
+import io.trireme.machine.install.LocalProblems;
+import io.trireme.machine.install.MachineFiles;
+import io.trireme.operations.status.ClusterStatus;
+import io.trireme.operations.status.Diagnosis;
+import io.trireme.operations.status.RecoveryAdvice;
 
 import java.io.IOException;
 import java.time.InstantSource;

@@ -1,10 +1,10 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.backups.BackupInventory;
-import io.trireme.deploy.backups.BackupInventory.BackupFile;
-import io.trireme.deploy.config.BackupSettings;
-import io.trireme.deploy.config.ServerConfig;
+import io.trireme.config.BackupSettings;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.admin.AdminClient;
+import io.trireme.operations.backups.BackupInventory;
+import io.trireme.operations.backups.BackupInventory.BackupFile;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

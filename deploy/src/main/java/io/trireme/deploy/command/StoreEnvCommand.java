@@ -1,6 +1,6 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.config.ShellText;
+import io.trireme.config.ShellText;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

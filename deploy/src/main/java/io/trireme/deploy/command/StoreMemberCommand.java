@@ -1,13 +1,13 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.admin.RejectedException;
-import io.trireme.deploy.cluster.ClusterLayout;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.HostPort;
-import io.trireme.deploy.members.MemberRequest;
-import io.trireme.deploy.members.MemberRequest.Verb;
-import io.trireme.deploy.members.StoreMember;
+import io.trireme.config.ConfigException;
+import io.trireme.config.HostPort;
+import io.trireme.config.admin.RejectedException;
+import io.trireme.machine.cluster.ClusterLayout;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.operations.members.MemberRequest;
+import io.trireme.operations.members.MemberRequest.Verb;
+import io.trireme.operations.members.StoreMember;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

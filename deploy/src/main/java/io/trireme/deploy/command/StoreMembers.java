@@ -1,8 +1,8 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.admin.RejectedException;
-import io.trireme.deploy.members.MemberRequest;
-import io.trireme.deploy.members.StoreMember;
+import io.trireme.config.admin.RejectedException;
+import io.trireme.operations.members.MemberRequest;
+import io.trireme.operations.members.StoreMember;
 
 import java.io.IOException;
 import java.time.Duration;

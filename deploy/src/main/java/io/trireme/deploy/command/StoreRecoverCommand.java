@@ -1,13 +1,13 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.backup.NewFile;
-import io.trireme.deploy.backup.RestorePoint;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.config.ShellText;
-import io.trireme.deploy.install.MachineFiles;
-import io.trireme.deploy.pki.RecoveryKey;
-import io.trireme.deploy.pki.RecoveryKeys;
+import io.trireme.config.ConfigException;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.ShellText;
+import io.trireme.config.pki.RecoveryKey;
+import io.trireme.config.pki.RecoveryKeys;
+import io.trireme.machine.install.MachineFiles;
+import io.trireme.protection.backup.NewFile;
+import io.trireme.protection.backup.RestorePoint;
 import io.trireme.store.backup.BackupFileException;
 import io.trireme.store.ratis.SurvivingMember;
 import io.trireme.store.ratis.files.DataDisk;

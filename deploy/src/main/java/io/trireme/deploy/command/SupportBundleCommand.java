@@ -1,13 +1,13 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.install.MachineBundle;
-import io.trireme.deploy.install.MachineFiles;
-import io.trireme.deploy.localnodes.LocalBundle;
-import io.trireme.deploy.status.StatusTable;
-import io.trireme.deploy.support.ApiItems;
-import io.trireme.deploy.support.BundleItem;
-import io.trireme.deploy.support.SupportBundle;
+import io.trireme.config.ConfigException;
+import io.trireme.machine.install.MachineBundle;
+import io.trireme.machine.install.MachineFiles;
+import io.trireme.machine.localnodes.LocalBundle;
+import io.trireme.machine.support.ApiItems;
+import io.trireme.machine.support.BundleItem;
+import io.trireme.machine.support.SupportBundle;
+import io.trireme.operations.status.StatusTable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

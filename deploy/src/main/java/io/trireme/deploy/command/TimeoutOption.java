@@ -1,6 +1,6 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.config.Values;
+import io.trireme.config.Values;
 
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;

@@ -1,6 +1,6 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.admin.AdminClient;
+import io.trireme.config.admin.AdminClient;
 import io.trireme.deploy.training.TrainingLoad;
 
 import picocli.CommandLine.Command;

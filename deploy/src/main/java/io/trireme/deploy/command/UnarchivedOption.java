@@ -1,6 +1,6 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.pki.KeyArchive;
+import io.trireme.config.pki.KeyArchive;
 
 import picocli.CommandLine.Option;
 

@@ -1,8 +1,8 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.history.HistoryClient;
-import io.trireme.deploy.history.Undelete;
-import io.trireme.deploy.history.UndeletePlan;
+import io.trireme.protection.history.HistoryClient;
+import io.trireme.protection.history.Undelete;
+import io.trireme.protection.history.UndeletePlan;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,19 +1,19 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.cluster.ClusterReadiness;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.cluster.LocalCluster.Shape;
-import io.trireme.deploy.cluster.LocalSettings;
-import io.trireme.deploy.cluster.LocalStatus;
-import io.trireme.deploy.cluster.NodeRuntime;
-import io.trireme.deploy.config.CommandHint;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.PathKeys;
-import io.trireme.deploy.config.ShellText;
-import io.trireme.deploy.localnodes.ContainerdCluster;
-import io.trireme.deploy.localnodes.Prerequisites;
-import io.trireme.deploy.status.Diagnosis;
-import io.trireme.deploy.status.StatusTable;
+import io.trireme.config.CommandHint;
+import io.trireme.config.ConfigException;
+import io.trireme.config.PathKeys;
+import io.trireme.config.ShellText;
+import io.trireme.machine.cluster.ClusterReadiness;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.machine.cluster.LocalCluster.Shape;
+import io.trireme.machine.cluster.LocalSettings;
+import io.trireme.machine.cluster.LocalStatus;
+import io.trireme.machine.cluster.NodeRuntime;
+import io.trireme.machine.localnodes.ContainerdCluster;
+import io.trireme.machine.localnodes.Prerequisites;
+import io.trireme.operations.status.Diagnosis;
+import io.trireme.operations.status.StatusTable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -2,14 +2,14 @@ package io.trireme.deploy.command;
 
 import com.google.common.base.Throwables;
 
-import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.admin.RejectedException;
-import io.trireme.deploy.check.FailoverCheck;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.upgrade.MachineFacts;
-import io.trireme.deploy.upgrade.PackageInfo;
-import io.trireme.deploy.upgrade.Upgrade;
-import io.trireme.deploy.upgrade.UpgradeClient;
+import io.trireme.config.ConfigException;
+import io.trireme.config.admin.AdminClient;
+import io.trireme.config.admin.RejectedException;
+import io.trireme.operations.check.FailoverCheck;
+import io.trireme.operations.upgrade.MachineFacts;
+import io.trireme.operations.upgrade.PackageInfo;
+import io.trireme.operations.upgrade.Upgrade;
+import io.trireme.operations.upgrade.UpgradeClient;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,12 +1,12 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.check.FailoverCheck;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.status.ClusterStatus;
-import io.trireme.deploy.status.ServerStatus;
-import io.trireme.deploy.status.UpgradeCheck;
-import io.trireme.deploy.upgrade.Build;
+import io.trireme.config.ConfigException;
+import io.trireme.config.ServerConfig;
+import io.trireme.operations.check.FailoverCheck;
+import io.trireme.operations.status.ClusterStatus;
+import io.trireme.operations.status.ServerStatus;
+import io.trireme.operations.status.UpgradeCheck;
+import io.trireme.operations.upgrade.Build;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

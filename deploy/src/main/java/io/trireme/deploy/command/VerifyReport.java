@@ -1,7 +1,7 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.archive.ArchiveSource.Gap;
-import io.trireme.deploy.archive.ArchiveSource.Stretch;
+import io.trireme.protection.archive.ArchiveSource.Gap;
+import io.trireme.protection.archive.ArchiveSource.Stretch;
 
 import java.io.PrintWriter;
 import java.time.Instant;

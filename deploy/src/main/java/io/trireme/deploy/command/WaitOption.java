@@ -1,6 +1,6 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.wait.Wait;
+import io.trireme.config.wait.Wait;
 
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;

@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.base.Throwables;
 
 import io.trireme.apiserver.http.ServerStartException;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.ConfigText;
-import io.trireme.deploy.join.KubeconfigText;
-import io.trireme.deploy.pki.ClusterPki;
-import io.trireme.deploy.pki.UserCertificate;
+import io.trireme.config.ConfigException;
+import io.trireme.config.ConfigText;
+import io.trireme.config.pki.ClusterPki;
+import io.trireme.config.pki.UserCertificate;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.operations.join.KubeconfigText;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.DiskFullException;
 

@@ -1,8 +1,8 @@
 package io.trireme.deploy.embedded;
 
-import io.trireme.deploy.config.CertificateNames;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.HostPort;
+import io.trireme.config.CertificateNames;
+import io.trireme.config.ConfigException;
+import io.trireme.config.HostPort;
 
 import java.nio.file.Path;
 import java.util.ArrayList;

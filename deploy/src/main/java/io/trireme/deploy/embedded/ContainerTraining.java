@@ -1,6 +1,6 @@
 package io.trireme.deploy.embedded;
 
-import io.trireme.deploy.pki.UserCertificate;
+import io.trireme.config.pki.UserCertificate;
 import io.trireme.deploy.training.TrainingLoad;
 
 import java.io.IOException;

@@ -5,9 +5,9 @@
  * no balancer. Pods stay Pending until {@link EmbeddedControlPlane#addHollowNodes} adds nodes.
  * {@link ControlPlaneExtension} runs one for a JUnit test class.
  *
- * <p>The caller owns it; its threads are those of {@link io.trireme.deploy.server.Server} and of
- * its hollow nodes. It listens on loopback only. Several can be open at once, each with its own
- * ports and directory.
+ * <p>The caller owns it; its threads are those of {@link io.trireme.server.Server} and of its
+ * hollow nodes. It listens on loopback only. Several can be open at once, each with its own ports
+ * and directory.
  *
  * <p>The container image runs one through {@code ContainerMain}, which also listens on other
  * addresses.

@@ -14,8 +14,8 @@ import io.trireme.client.ApiResponse;
 import io.trireme.client.ApiStream;
 import io.trireme.client.ApiTransport;
 import io.trireme.client.ApiUnreachableException;
-import io.trireme.deploy.addons.ChartRelease;
-import io.trireme.deploy.addons.RenderedChart.Kind;
+import io.trireme.operations.addons.ChartRelease;
+import io.trireme.operations.addons.RenderedChart.Kind;
 
 import tools.jackson.databind.node.ObjectNode;
 

@@ -4,14 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.codec.YamlTrees;
 import io.trireme.api.status.ApiStatusException;
-import io.trireme.deploy.addons.ChartRelease;
-import io.trireme.deploy.addons.ManifestFiles;
-import io.trireme.deploy.addons.RenderedChart;
-import io.trireme.deploy.addons.RenderedChart.Kind;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.pki.PrivateFolder;
+import io.trireme.config.ConfigException;
+import io.trireme.config.pki.PrivateFolder;
 import io.trireme.node.linux.CommandException;
 import io.trireme.node.linux.Commands;
+import io.trireme.operations.addons.ChartRelease;
+import io.trireme.operations.addons.ManifestFiles;
+import io.trireme.operations.addons.RenderedChart;
+import io.trireme.operations.addons.RenderedChart.Kind;
 
 import tools.jackson.databind.JsonNode;
 

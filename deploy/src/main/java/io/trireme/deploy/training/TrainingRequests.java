@@ -7,7 +7,7 @@ import io.trireme.api.codec.protobuf.ObjectMessage;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiResponse;
 import io.trireme.client.ApiTransport;
-import io.trireme.deploy.wait.Wait;
+import io.trireme.config.wait.Wait;
 
 import tools.jackson.databind.node.ObjectNode;
 

@@ -4,7 +4,7 @@ import com.sun.management.OperatingSystemMXBean;
 
 import io.trireme.client.ApiTransport;
 import io.trireme.client.ApiUnreachableException;
-import io.trireme.deploy.wait.Wait;
+import io.trireme.config.wait.Wait;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.client.tls.TlsContexts;
-import io.trireme.deploy.config.HostPort;
-import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.config.HostPort;
+import io.trireme.config.pki.ClusterPki;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.Taint;
 import io.trireme.api.pod.Amounts;
-import io.trireme.deploy.admin.RejectedException;
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.config.ConfigException;
+import io.trireme.config.admin.RejectedException;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.kubelet.CloudConfig;
 

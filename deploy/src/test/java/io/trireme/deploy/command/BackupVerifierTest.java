@@ -2,8 +2,8 @@ package io.trireme.deploy.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.trireme.deploy.pki.RecoveryKey;
-import io.trireme.deploy.pki.RecoveryKeys;
+import io.trireme.config.pki.RecoveryKey;
+import io.trireme.config.pki.RecoveryKeys;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

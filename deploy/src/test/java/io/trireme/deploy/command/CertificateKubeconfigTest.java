@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.join.KubeconfigText;
-import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.config.ConfigException;
+import io.trireme.config.pki.ClusterPki;
+import io.trireme.operations.join.KubeconfigText;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.deploy.admin.RejectedException;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.install.MachineFiles;
+import io.trireme.config.ConfigException;
+import io.trireme.config.admin.RejectedException;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.machine.install.MachineFiles;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

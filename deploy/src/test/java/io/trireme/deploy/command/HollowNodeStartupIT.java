@@ -11,8 +11,8 @@ import io.trireme.client.ListOptions;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
+import io.trireme.config.pki.ClusterPki;
 import io.trireme.deploy.embedded.EmbeddedControlPlane;
-import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.node.hollow.HollowNode;
 import io.trireme.node.hollow.HollowNodeConfig;
 

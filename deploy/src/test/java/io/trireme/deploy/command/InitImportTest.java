@@ -2,9 +2,9 @@ package io.trireme.deploy.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.trireme.deploy.importing.ImportedSettings;
-import io.trireme.deploy.install.Init;
-import io.trireme.deploy.install.MachineSpec;
+import io.trireme.machine.install.Init;
+import io.trireme.machine.install.MachineSpec;
+import io.trireme.protection.importing.ImportedSettings;
 
 import org.junit.jupiter.api.Test;
 

@@ -3,8 +3,8 @@ package io.trireme.deploy.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.trireme.deploy.admin.RejectedException;
-import io.trireme.deploy.members.StoreMember;
+import io.trireme.config.admin.RejectedException;
+import io.trireme.operations.members.StoreMember;
 
 import org.junit.jupiter.api.Test;
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.trireme.client.ApiUnreachableException;
-import io.trireme.deploy.admin.AdminClient;
+import io.trireme.config.admin.AdminClient;
 
 import org.junit.jupiter.api.Test;
 

@@ -13,13 +13,13 @@ import io.trireme.client.ApiClient;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
+import io.trireme.config.HostPort;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.pki.ClusterPki;
 import io.trireme.deploy.ControlPlane;
-import io.trireme.deploy.backup.RestorePoint;
-import io.trireme.deploy.config.HostPort;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.join.JoinObjects;
-import io.trireme.deploy.pki.ClusterPki;
-import io.trireme.deploy.server.Server;
+import io.trireme.operations.join.JoinObjects;
+import io.trireme.protection.backup.RestorePoint;
+import io.trireme.server.Server;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -192,7 +192,7 @@ final class RouteAccessIT {
 
     private static Set<String> pathConstants(Path root) throws IOException {
         var paths = new TreeSet<String>();
-        try (var files = Files.walk(root.resolve("io/trireme/deploy"))) {
+        try (var files = Files.walk(root.resolve("io/trireme"))) {
             for (Path file : files.filter(one -> one.toString().endsWith(".class")).toList()) {
                 for (var constant : ClassFile.of().parse(file).constantPool()) {
                     // A constant with \1 is the recipe of a string concatenation, not a route.

@@ -2,7 +2,7 @@ package io.trireme.deploy.helm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.trireme.deploy.admin.AdminClient;
+import io.trireme.config.admin.AdminClient;
 
 import org.junit.jupiter.api.Test;
 

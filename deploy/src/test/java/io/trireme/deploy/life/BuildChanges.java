@@ -4,17 +4,17 @@ import io.trireme.chaos.life.Step;
 import io.trireme.chaos.life.StepContext;
 import io.trireme.chaos.life.check.Observation.OperationResult;
 import io.trireme.chaos.life.plan.StepTypes;
-import io.trireme.deploy.operations.Operations;
-import io.trireme.deploy.report.Problem;
-import io.trireme.deploy.report.ServerReports;
-import io.trireme.deploy.report.StatusSource;
-import io.trireme.deploy.upgrade.Build;
-import io.trireme.deploy.upgrade.MachineFacts;
-import io.trireme.deploy.upgrade.PackageFormat;
-import io.trireme.deploy.upgrade.PackageInfo;
-import io.trireme.deploy.upgrade.Upgrade;
-import io.trireme.deploy.upgrade.UpgradeClient;
-import io.trireme.deploy.upgrade.Upgrades;
+import io.trireme.config.report.Problem;
+import io.trireme.config.report.ServerReports;
+import io.trireme.config.report.StatusSource;
+import io.trireme.operations.Operations;
+import io.trireme.operations.upgrade.Build;
+import io.trireme.operations.upgrade.MachineFacts;
+import io.trireme.operations.upgrade.PackageFormat;
+import io.trireme.operations.upgrade.PackageInfo;
+import io.trireme.operations.upgrade.Upgrade;
+import io.trireme.operations.upgrade.UpgradeClient;
+import io.trireme.operations.upgrade.Upgrades;
 
 import tools.jackson.databind.node.ObjectNode;
 

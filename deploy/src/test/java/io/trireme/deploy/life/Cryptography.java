@@ -20,7 +20,7 @@ import java.util.Map;
 
 /** Shortcuts that change no result: key pairs come from a pool, and pure functions are cached. */
 public final class Cryptography {
-    private static final String AUTHORITY = "io.trireme.deploy.pki.CertificateAuthority";
+    private static final String AUTHORITY = "io.trireme.config.pki.CertificateAuthority";
     private static final String PEM = "io.trireme.api.pem.Pem";
     private static final Pool EC = new Pool("EC", 256);
     private static final Pool RSA = new Pool("RSA", 1024);
@@ -80,7 +80,7 @@ public final class Cryptography {
         return RSA.next();
     }
 
-    @Replaces("io.trireme.deploy.pki.PemFiles")
+    @Replaces("io.trireme.config.pki.PemFiles")
     public static boolean belongTogether(X509Certificate certificate, PrivateKey key) {
         return certificate
                 .getPublicKey()

@@ -1,10 +1,10 @@
 package io.trireme.deploy.life;
 
+import io.trireme.config.pki.CaFiles;
+import io.trireme.config.pki.CertificateFiles;
+import io.trireme.config.pki.RecoveryKey;
+import io.trireme.config.pki.RecoveryKeys;
 import io.trireme.deploy.life.runtime.Replaces;
-import io.trireme.deploy.pki.CaFiles;
-import io.trireme.deploy.pki.CertificateFiles;
-import io.trireme.deploy.pki.RecoveryKey;
-import io.trireme.deploy.pki.RecoveryKeys;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ public enum Defect {
     /** A server reports a new recovery key that it has not stored. */
     RECOVERY_KEY_NOT_STORED;
 
-    private static final String PKI = "io.trireme.deploy.pki.";
+    private static final String PKI = "io.trireme.config.pki.";
     private static final Set<Defect> PLANTED = EnumSet.noneOf(Defect.class);
 
     <T> T during(Supplier<T> lives) {

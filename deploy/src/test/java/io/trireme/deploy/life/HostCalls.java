@@ -2,15 +2,15 @@ package io.trireme.deploy.life;
 
 import com.google.common.reflect.Reflection;
 
-import io.trireme.deploy.cluster.ProcessFile;
-import io.trireme.deploy.install.InstalledServices;
-import io.trireme.deploy.install.MachineFiles;
-import io.trireme.deploy.install.Service;
-import io.trireme.deploy.install.Services;
 import io.trireme.deploy.life.runtime.Replaces;
 import io.trireme.deploy.life.runtime.Scheduler;
 import io.trireme.deploy.life.runtime.SimulatedProcess;
-import io.trireme.deploy.upgrade.PackageFormat;
+import io.trireme.machine.cluster.ProcessFile;
+import io.trireme.machine.install.InstalledServices;
+import io.trireme.machine.install.MachineFiles;
+import io.trireme.machine.install.Service;
+import io.trireme.machine.install.Services;
+import io.trireme.operations.upgrade.PackageFormat;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,21 +20,20 @@ import java.util.stream.Stream;
 
 /** The models of what the runner of tasks asks of its operating system. */
 public final class HostCalls {
-    private static final String DEPLOY = "io.trireme.deploy.";
 
     private HostCalls() {}
 
-    @Replaces(DEPLOY + "install.MachineFiles#SYSTEM")
+    @Replaces("io.trireme.machine.install.MachineFiles#SYSTEM")
     public static MachineFiles files() {
         return new MachineFiles(Path.of("/"));
     }
 
-    @Replaces(DEPLOY + "install.InstalledServices")
+    @Replaces("io.trireme.machine.install.InstalledServices")
     public static Services services(InstalledServices installed) {
         return new Systemd(Machine.current());
     }
 
-    @Replaces(DEPLOY + "host.StartupCheck")
+    @Replaces("io.trireme.machine.host.StartupCheck")
     public static Optional<String> findServerProblem(Object check) {
         return Machine.current().findServer().filter(ServerProcess::isReady).isPresent()
                 ? Optional.empty()
@@ -42,16 +41,16 @@ public final class HostCalls {
     }
 
     /** A package is a file that holds the id of its build. */
-    @Replaces(DEPLOY + "upgrade.PackageFormat")
+    @Replaces("io.trireme.operations.upgrade.PackageFormat")
     public static Path unpack(PackageFormat format, Path file, Path directory) throws IOException {
         Installer.writeBuild(directory.resolve("tree"), Files.readString(file));
         return directory.resolve("tree");
     }
 
-    @Replaces(DEPLOY + "host.upgrade.Builds")
+    @Replaces("io.trireme.machine.host.upgrade.Builds")
     public static void requireRuns(Path tree) {}
 
-    @Replaces(DEPLOY + "cluster.ProcessFile")
+    @Replaces("io.trireme.machine.cluster.ProcessFile")
     public static void write(ProcessFile file, ProcessHandle process) {}
 
     /** The machine's server, whose command line names its build. */

@@ -8,14 +8,14 @@ import io.trireme.client.ApiResponse;
 import io.trireme.client.ApiStream;
 import io.trireme.client.ApiTransport;
 import io.trireme.client.ApiUnreachableException;
-import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.admin.Endpoint;
-import io.trireme.deploy.config.ServerConfig;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.admin.AdminClient;
+import io.trireme.config.admin.Endpoint;
+import io.trireme.config.loopback.LoopbackTransport;
+import io.trireme.config.pki.Credential;
 import io.trireme.deploy.life.runtime.Replaces;
 import io.trireme.deploy.life.runtime.Scheduler;
 import io.trireme.deploy.life.runtime.SimulatedProcess;
-import io.trireme.deploy.loopback.LoopbackTransport;
-import io.trireme.deploy.pki.Credential;
 
 import java.io.IOException;
 import java.net.URI;
@@ -51,7 +51,7 @@ public record Https(List<URI> servers, Credential client) implements ApiTranspor
         return new Context(Credential.read(new ServerConfig.Shown(ca, certificate, key)));
     }
 
-    @Replaces("io.trireme.deploy.admin.AdminClient")
+    @Replaces("io.trireme.config.admin.AdminClient")
     public static ApiTransport connect(AdminClient client, Endpoint endpoint)
             throws InterruptedException {
         var servers = new ArrayList<>(endpoint.servers());
@@ -59,7 +59,7 @@ public record Https(List<URI> servers, Credential client) implements ApiTranspor
         return new Https(servers, ((Context) endpoint.authenticate().tls()).credential);
     }
 
-    @Replaces("io.trireme.deploy.status.StatusReader")
+    @Replaces("io.trireme.operations.status.StatusReader")
     public static List<URI> readApis(Object reader) {
         return World.current().members().stream().map(Machine::api).toList();
     }

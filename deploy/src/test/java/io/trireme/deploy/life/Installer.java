@@ -4,9 +4,9 @@ import com.google.common.base.Joiner;
 import com.google.common.io.MoreFiles;
 
 import io.trireme.chaos.life.plan.Planner;
-import io.trireme.deploy.pki.ClusterPki;
-import io.trireme.deploy.pki.SharedSecrets;
-import io.trireme.deploy.upgrade.Build;
+import io.trireme.config.pki.ClusterPki;
+import io.trireme.config.pki.SharedSecrets;
+import io.trireme.operations.upgrade.Build;
 
 import java.io.IOException;
 import java.nio.file.Files;

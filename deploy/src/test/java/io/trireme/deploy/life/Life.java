@@ -13,10 +13,10 @@ import io.trireme.chaos.life.plan.Plan;
 import io.trireme.chaos.life.plan.Round;
 import io.trireme.chaos.life.plan.StepType;
 import io.trireme.chaos.life.plan.StepTypes;
+import io.trireme.config.pki.PrivateFolder;
 import io.trireme.deploy.life.runtime.Scheduler;
 import io.trireme.deploy.life.runtime.SimulatedProcess;
 import io.trireme.deploy.life.runtime.Work;
-import io.trireme.deploy.pki.PrivateFolder;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,13 +1,13 @@
 package io.trireme.deploy.life;
 
-import io.trireme.deploy.host.Runner;
-import io.trireme.deploy.host.rotation.KubeconfigRenewal;
-import io.trireme.deploy.host.settings.SettingsRestart;
-import io.trireme.deploy.host.upgrade.UpgradeExtension;
-import io.trireme.deploy.install.MachineFiles;
 import io.trireme.deploy.life.data.DiskSteps;
 import io.trireme.deploy.life.runtime.Hardware;
 import io.trireme.deploy.life.runtime.SimulatedProcess;
+import io.trireme.machine.host.Runner;
+import io.trireme.machine.host.rotation.KubeconfigRenewal;
+import io.trireme.machine.host.settings.SettingsRestart;
+import io.trireme.machine.host.upgrade.UpgradeExtension;
+import io.trireme.machine.install.MachineFiles;
 
 import java.io.IOException;
 import java.net.URI;

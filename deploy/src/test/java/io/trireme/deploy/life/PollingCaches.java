@@ -2,12 +2,12 @@ package io.trireme.deploy.life;
 
 import com.google.common.cache.CacheBuilder;
 
-import io.trireme.deploy.backup.RestorePoint;
-import io.trireme.deploy.config.ServerConfig;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.pki.Credential;
+import io.trireme.config.wait.Wait;
 import io.trireme.deploy.life.runtime.Replaces;
 import io.trireme.deploy.life.runtime.Scheduler;
-import io.trireme.deploy.pki.Credential;
-import io.trireme.deploy.wait.Wait;
+import io.trireme.protection.backup.RestorePoint;
 
 import tools.jackson.databind.json.JsonMapper;
 
@@ -19,7 +19,6 @@ import java.util.Map;
 
 /** Caches for what idle servers read again and again. They change no result. */
 public final class PollingCaches {
-    private static final String DEPLOY = "io.trireme.deploy.";
     private static final Map<List<Object>, Object> RECORDS =
             CacheBuilder.newBuilder().maximumSize(200).<List<Object>, Object>build().asMap();
     private static final IdentityHashMap<Object, Object> FILES = new IdentityHashMap<>();
@@ -41,12 +40,12 @@ public final class PollingCaches {
                 : mapper.readValue(json, type);
     }
 
-    @Replaces(DEPLOY + "backup.RestorePoint")
+    @Replaces("io.trireme.protection.backup.RestorePoint")
     public static Object stamp(ServerConfig config) throws IOException, InterruptedException {
         return untilFilesChange(config, () -> RestorePoint.stamp(config));
     }
 
-    @Replaces(DEPLOY + "pki.Credential")
+    @Replaces("io.trireme.config.pki.Credential")
     public static Object read(ServerConfig.Shown files) throws IOException, InterruptedException {
         return untilFilesChange(files, () -> Credential.read(files));
     }

@@ -4,10 +4,10 @@ import io.trireme.chaos.life.Step;
 import io.trireme.chaos.life.StepContext;
 import io.trireme.chaos.life.check.Observation.OperationResult;
 import io.trireme.chaos.life.plan.StepTypes;
-import io.trireme.deploy.config.ConfigSource;
-import io.trireme.deploy.config.SettingValue;
-import io.trireme.deploy.restart.RestartKind;
-import io.trireme.deploy.settings.SettingsChange;
+import io.trireme.config.ConfigSource;
+import io.trireme.config.SettingValue;
+import io.trireme.operations.restart.RestartKind;
+import io.trireme.operations.settings.SettingsChange;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,9 +7,9 @@ import io.trireme.chaos.life.plan.Activity;
 import io.trireme.chaos.life.plan.PlannedStep;
 import io.trireme.chaos.life.plan.Round;
 import io.trireme.chaos.life.plan.StepType;
+import io.trireme.config.report.Problem;
 import io.trireme.deploy.life.runtime.Scheduler;
 import io.trireme.deploy.life.runtime.SimulatedProcess;
-import io.trireme.deploy.report.Problem;
 import io.trireme.store.StoreException;
 
 import java.io.IOException;

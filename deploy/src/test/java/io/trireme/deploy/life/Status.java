@@ -1,7 +1,7 @@
 package io.trireme.deploy.life;
 
-import io.trireme.deploy.report.Problem;
-import io.trireme.deploy.report.ServerReports;
+import io.trireme.config.report.Problem;
+import io.trireme.config.report.ServerReports;
 import io.trireme.store.Members;
 
 import tools.jackson.databind.JsonNode;

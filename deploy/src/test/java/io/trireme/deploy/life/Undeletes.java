@@ -7,11 +7,11 @@ import io.trireme.chaos.life.Step;
 import io.trireme.chaos.life.check.Observation.OperationResult;
 import io.trireme.chaos.life.plan.StepTypes;
 import io.trireme.client.ApiCall;
-import io.trireme.deploy.admin.AdminClient;
-import io.trireme.deploy.history.HistoryClient;
-import io.trireme.deploy.history.HistoryRoutes;
-import io.trireme.deploy.history.Undelete;
-import io.trireme.deploy.wait.Wait;
+import io.trireme.config.admin.AdminClient;
+import io.trireme.config.wait.Wait;
+import io.trireme.protection.history.HistoryClient;
+import io.trireme.protection.history.HistoryRoutes;
+import io.trireme.protection.history.Undelete;
 
 import tools.jackson.databind.JsonNode;
 

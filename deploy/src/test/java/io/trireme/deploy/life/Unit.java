@@ -1,6 +1,6 @@
 package io.trireme.deploy.life;
 
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.config.ConfigException;
 import io.trireme.deploy.life.runtime.Scheduler;
 import io.trireme.deploy.life.runtime.SimulatedProcess;
 import io.trireme.deploy.life.runtime.Work;

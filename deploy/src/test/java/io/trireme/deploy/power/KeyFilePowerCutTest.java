@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.chaos.disk.PowerCutDisk;
-import io.trireme.deploy.pki.EncryptionKey;
+import io.trireme.config.pki.EncryptionKey;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.deploy.backup.NewFile;
+import io.trireme.protection.backup.NewFile;
 import io.trireme.store.Revision;
 import io.trireme.store.ratis.RestoredMember;
 import io.trireme.store.ratis.files.DataFolderException;

@@ -11,9 +11,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.trireme.client.ApiCall;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
-import io.trireme.deploy.admin.Endpoint;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.server.Server;
+import io.trireme.config.admin.Endpoint;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.server.Server;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

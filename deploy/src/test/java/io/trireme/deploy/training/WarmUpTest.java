@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.deploy.wait.Wait;
+import io.trireme.config.wait.Wait;
 
 import org.junit.jupiter.api.Test;
 

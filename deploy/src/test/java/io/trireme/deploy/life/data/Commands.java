@@ -3,22 +3,22 @@ package io.trireme.deploy.life.data;
 import com.google.common.collect.Maps;
 
 import io.trireme.chaos.life.StepContext;
-import io.trireme.deploy.admin.ClientErrorException;
-import io.trireme.deploy.admin.RejectedException;
-import io.trireme.deploy.config.ConfigText;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.join.JoinApi;
-import io.trireme.deploy.join.JoinProof;
+import io.trireme.config.ConfigText;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.admin.ClientErrorException;
+import io.trireme.config.admin.RejectedException;
+import io.trireme.config.pki.ClusterPki;
+import io.trireme.config.pki.SharedSecrets;
+import io.trireme.config.wait.Wait;
 import io.trireme.deploy.life.Installer;
 import io.trireme.deploy.life.Machine;
 import io.trireme.deploy.life.World;
 import io.trireme.deploy.life.runtime.Replaces;
 import io.trireme.deploy.life.runtime.SimulatedProcess;
 import io.trireme.deploy.life.runtime.Work;
-import io.trireme.deploy.pki.ClusterPki;
-import io.trireme.deploy.pki.SharedSecrets;
-import io.trireme.deploy.settings.CopyFiles;
-import io.trireme.deploy.wait.Wait;
+import io.trireme.operations.join.JoinApi;
+import io.trireme.operations.join.JoinProof;
+import io.trireme.operations.settings.CopyFiles;
 import io.trireme.store.ratis.files.DataFolder;
 
 import tools.jackson.databind.JsonNode;
@@ -37,10 +37,10 @@ import java.util.concurrent.Semaphore;
 public record Commands(World world) {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    @Replaces("io.trireme.deploy.join.JoinRoutes")
+    @Replaces("io.trireme.operations.join.JoinRoutes")
     public static void requireServerToken(Object routes, Object user, String proof) {}
 
-    @Replaces("io.trireme.deploy.install.Recover")
+    @Replaces("io.trireme.machine.install.Recover")
     public static void requireAddress(Object recover) {}
 
     static ServerConfig config(Machine machine) {

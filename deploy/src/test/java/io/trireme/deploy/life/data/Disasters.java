@@ -4,20 +4,20 @@ import io.trireme.chaos.life.Step;
 import io.trireme.chaos.life.StepContext;
 import io.trireme.chaos.life.check.Observation;
 import io.trireme.chaos.life.plan.StepTypes;
-import io.trireme.deploy.address.Membership;
-import io.trireme.deploy.backup.RestorePoint;
-import io.trireme.deploy.cluster.RestoredCluster;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.install.Recover;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.store.StoreSettings;
 import io.trireme.deploy.life.Feature;
 import io.trireme.deploy.life.Machine;
 import io.trireme.deploy.life.ServerProcess;
 import io.trireme.deploy.life.SimpleStep;
 import io.trireme.deploy.life.World;
 import io.trireme.deploy.life.runtime.Replaces;
-import io.trireme.deploy.recovery.Founding;
-import io.trireme.deploy.recovery.Survivors;
-import io.trireme.deploy.store.StoreSettings;
+import io.trireme.machine.cluster.RestoredCluster;
+import io.trireme.machine.install.Recover;
+import io.trireme.operations.address.Membership;
+import io.trireme.operations.recovery.Founding;
+import io.trireme.operations.recovery.Survivors;
+import io.trireme.protection.backup.RestorePoint;
 import io.trireme.store.Members;
 import io.trireme.store.Revision;
 import io.trireme.store.ratis.SurvivingMember;
@@ -200,7 +200,7 @@ public final class Disasters implements Feature {
     }
 
     /** The status routes are not simulated. */
-    @Replaces("io.trireme.deploy.recovery.Survivors")
+    @Replaces("io.trireme.operations.recovery.Survivors")
     public static Survivors find(ServerConfig config, Instant now) throws IOException {
         List<Members.Member> members = Membership.known(config);
         var logs = new TreeMap<String, LogEnd>();

@@ -3,14 +3,14 @@ package io.trireme.deploy.life.data;
 import io.trireme.chaos.life.Step;
 import io.trireme.chaos.life.StepContext;
 import io.trireme.chaos.life.plan.StepTypes;
-import io.trireme.deploy.address.AddressChange;
-import io.trireme.deploy.address.Membership;
-import io.trireme.deploy.join.JoinRoutes;
 import io.trireme.deploy.life.Feature;
 import io.trireme.deploy.life.Machine;
 import io.trireme.deploy.life.ServerProcess;
 import io.trireme.deploy.life.SimpleStep;
 import io.trireme.deploy.life.World;
+import io.trireme.operations.address.AddressChange;
+import io.trireme.operations.address.Membership;
+import io.trireme.operations.join.JoinRoutes;
 import io.trireme.store.ratis.files.DataFolder;
 
 import java.io.IOException;

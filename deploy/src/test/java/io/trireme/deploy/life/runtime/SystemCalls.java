@@ -31,7 +31,7 @@ public final class SystemCalls {
         return SystemCalls::now;
     }
 
-    @Replaces("io.trireme.deploy.loop.RetryLoop")
+    @Replaces("io.trireme.config.loop.RetryLoop")
     public static long cpuNanos() {
         return 0;
     }

@@ -1,2 +1,0 @@
-/** Tests of {@code trireme chaos} itself, run as a user runs it. */
-package io.trireme.chaos.command;

@@ -1,5 +1,0 @@
-/**
- * The identity of a cluster's history (decision 0060). The store records the evidence; this package
- * adds the cluster's id and serves the result. Only warnings are kept in memory.
- */
-package io.trireme.deploy.timeline;

@@ -1,0 +1,23 @@
+package io.trireme.protection.history;
+
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * The objects that changed, each with its last change, oldest first.
+ *
+ * @param truncated whether the limit left out older ones
+ * @param filtered whether some are left out because the caller may not see them
+ */
+public record ChangeList(Coverage archive, List<Item> items, boolean truncated, boolean filtered) {
+    /**
+     * @param action {@code created}, {@code changed} or {@code deleted}
+     */
+    public record Item(
+            String resource,
+            String namespace,
+            String name,
+            long revision,
+            Instant time,
+            String action) {}
+}

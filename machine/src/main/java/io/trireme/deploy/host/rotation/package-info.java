@@ -1,2 +1,0 @@
-/** The part of a CA rotation that a sandboxed server cannot do: the admin kubeconfig. */
-package io.trireme.deploy.host.rotation;

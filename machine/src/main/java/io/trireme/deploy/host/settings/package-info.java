@@ -1,2 +1,0 @@
-/** The restarts of a change of cluster settings, which run in the machine's own process. */
-package io.trireme.deploy.host.settings;

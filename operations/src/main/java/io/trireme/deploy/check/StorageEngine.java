@@ -1,7 +1,0 @@
-package io.trireme.deploy.check;
-
-/** The engines whose needs {@code storage-host.sh} knows. */
-public enum StorageEngine {
-    rook,
-    longhorn
-}

@@ -1,0 +1,159 @@
+package io.trireme.operations.status;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trireme.config.report.Problem;
+import io.trireme.operations.status.ServerReport.Backups;
+import io.trireme.operations.status.ServerView.Contact;
+
+import org.junit.jupiter.api.Test;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** What the command adds to a server's verdict. */
+final class DiagnosisTest {
+    private final TestView cluster = TestView.healthy();
+    private final TestDocument served = new TestDocument(cluster);
+
+    private static void assertFinds(Diagnosis diagnosis, String health, String... ids) {
+        JsonNode json = diagnosis.toJson(TestView.START, List.of());
+        assertEquals(health, json.path("health").asString());
+        assertEquals(health.equals("healthy"), json.path("healthy").asBoolean());
+        assertEquals(List.of(ids), json.path("problems").findValuesAsString("id"));
+    }
+
+    @Test
+    void verdictIsTheServersEvenIfTheFactsSuggestAnother() {
+        ObjectNode document = served.json();
+        document.withObject("/verdict").put("health", "degraded").put("detail", "a new rule");
+
+        assertEquals(
+                "Degraded: a new rule. HA level 4 of 6.",
+                Diagnosis.of(served.status(Availability.of(document))).summary());
+    }
+
+    @Test
+    void serverOfThePreviousReleaseYieldsTheSameAnswer() {
+        cluster.server("s3").contact = Contact.REFUSED;
+        cluster.server("s2").backups = new Backups(true, true, Optional.empty());
+        ObjectNode old = served.json().without(List.of("verdict", "stop"));
+        old.withArray("/problems").remove(0);
+
+        var diagnosis = Diagnosis.of(served.status(Availability.of(old)));
+
+        assertFinds(diagnosis, "degraded", "server-down", "backup-failed");
+        assertEquals(served.json().at("/verdict/summary").asString(), diagnosis.summary());
+    }
+
+    @Test
+    void commandsNameTheSameCluster() {
+        cluster.servers.remove("s3");
+
+        var diagnosis =
+                Diagnosis.of(served.status())
+                        .map(one ->
+                                one.withHint(arguments -> "trireme " + arguments + " --context a"));
+
+        assertTrue(
+                diagnosis
+                        .problemText()
+                        .endsWith("join a third\n    trireme token create --server --context a\n"));
+    }
+
+    @Test
+    void problemCannotControlTheTerminal() {
+        var stalled = List.of(Problem.error("leader-stalled", "a webhook said \u009b2J", ""));
+
+        assertEquals(
+                "a webhook said ?2J\n", Diagnosis.of(served.status()).with(stalled).problemText());
+    }
+
+    @Test
+    void errorOfThisMachineIsNotHealthy() {
+        var local = List.of(Problem.error("process-down", "balancer: no process", "trireme up"));
+
+        assertFinds(Diagnosis.of(served.status()).with(local), "degraded", "process-down");
+    }
+
+    @Test
+    void installationEndsWithTheNextLevelAndNoAdviceToRestartOtherAgents() {
+        served.nodes =
+                NodeCounts.of(
+                        Stream.of(JsonMapper.shared().readTree("{\"metadata\":{\"name\":\"n\"}}")));
+        var diagnosis = Diagnosis.of(served.status());
+
+        assertTrue(diagnosis.problemText().endsWith("restart trireme-agent    # on n\n"));
+        assertEquals(
+                """
+                node n is not Ready: its agent does not report; check that its machine is on and connected
+                Degraded: the cluster survives 1 server failure. HA level 4 of 6.
+                Level 5 needs two ready nodes that run containers, and has 0.\
+                """,
+                diagnosis.textAfterInstall());
+    }
+
+    @Test
+    void missingVerdictIsNeverHealthy() {
+        assertFinds(
+                Diagnosis.of(served.status(Availability.unknown("timeout"))),
+                "unknown",
+                "status-unavailable");
+    }
+
+    @Test
+    void withoutAnyResponseOnlyRefusedConnectionsProveAnOutage() {
+        cluster.servers.remove("s3");
+        cluster.servers.values().forEach(server -> server.contact = Contact.REFUSED);
+        assertFinds(
+                Diagnosis.of(served.status(Availability.NONE)),
+                "unavailable",
+                "no-quorum",
+                "server-down",
+                "server-down");
+
+        cluster.server("s2").contact = Contact.SILENT;
+        assertFinds(
+                Diagnosis.of(served.status(Availability.NONE)),
+                "unknown",
+                "quorum-unknown",
+                "server-down",
+                "server-unreachable");
+    }
+
+    @Test
+    void firstBackupIsAwaitedOnlyIfItCanCome() {
+        assertFalse(Availability.of(served.json()).isFirstBackupPending());
+        cluster.server("s1").backups = new Backups(true, false, Optional.empty());
+        assertTrue(Availability.of(served.json()).isFirstBackupPending());
+        cluster.server("s1").backups = new Backups(true, true, Optional.empty());
+        assertFalse(Availability.of(served.json()).isFirstBackupPending());
+    }
+
+    @Test
+    void serverIsAwaitedOnlyWhileItRuns() {
+        cluster.server("s3").notReady = "informer-sync: loading";
+        assertTrue(Availability.of(served.json()).hasStartingServer());
+
+        cluster.server("s3").contact = Contact.REFUSED;
+        assertFalse(Availability.of(served.json()).hasStartingServer());
+    }
+
+    @Test
+    void serverThatOnlyTheCommandCannotReachIsNamedButNoConfirmedLoss() {
+        var reachesAll = Availability.of(served.json());
+        cluster.server("s3").contact = Contact.SILENT;
+        ClusterStatus status = served.status(reachesAll);
+
+        assertFinds(Diagnosis.of(status), "degraded", "server-unreachable");
+        assertFalse(reachesAll.confirmsLosses(status.servers()));
+        assertTrue(Availability.of(served.json()).confirmsLosses(status.servers()));
+    }
+}

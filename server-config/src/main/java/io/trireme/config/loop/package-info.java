@@ -1,0 +1,2 @@
+/** The thread on which a feature of a server repeats its work. */
+package io.trireme.config.loop;

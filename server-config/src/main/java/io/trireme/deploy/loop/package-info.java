@@ -1,2 +1,0 @@
-/** The thread on which a feature of a server repeats its work. */
-package io.trireme.deploy.loop;

@@ -1,2 +1,0 @@
-/** The configuration of a server's store member, which restores and address changes need too. */
-package io.trireme.deploy.store;

@@ -1,2 +1,0 @@
-/** Polling and retrying with a deadline, on the caller's thread and the monotonic clock. */
-package io.trireme.deploy.wait;

@@ -1,0 +1,172 @@
+package io.trireme.server;
+
+import io.trireme.apiserver.ApiHandler;
+import io.trireme.apiserver.http.ServerStartException;
+import io.trireme.apiserver.server.ApiServer;
+import io.trireme.config.ArchiveUrl;
+import io.trireme.config.CertificateNames;
+import io.trireme.config.ClusterSettings;
+import io.trireme.config.ConfigException;
+import io.trireme.config.ConfigSource;
+import io.trireme.config.ServerConfig;
+import io.trireme.config.report.Problem;
+import io.trireme.config.report.ServerReports;
+import io.trireme.config.report.StatusSource;
+import io.trireme.config.store.StoreSettings;
+import io.trireme.operations.Operation;
+import io.trireme.operations.OperationKind;
+import io.trireme.operations.certificates.ApiCertificateNames;
+import io.trireme.operations.settings.SettingsChange;
+import io.trireme.operations.settings.SettingsFollower;
+import io.trireme.operations.settings.SettingsOperation;
+import io.trireme.operations.settings.SettingsRoute;
+import io.trireme.operations.settings.SettingsTarget;
+import io.trireme.protection.archive.Archive;
+import io.trireme.server.scheduling.BuiltInScheduler;
+import io.trireme.store.Store;
+
+import tools.jackson.databind.node.ObjectNode;
+
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * Connects the cluster settings to a server's readers and components. A server that was not read
+ * from a file, such as an embedded one, has none.
+ */
+final class SettingsWiring implements SettingsTarget, StatusSource, AutoCloseable {
+    private final CompletableFuture<ApiServer> api = new CompletableFuture<>();
+    private final CompletableFuture<Archive> archive = new CompletableFuture<>();
+
+    // Set while the server opens, before the API server is.
+    private Optional<SettingsFollower> follower = Optional.empty();
+    private OperationWiring.Parts parts;
+    private SettingsRoute route;
+    private Supplier<Optional<Operation>> operation;
+
+    /**
+     * @throws io.trireme.operations.settings.SettingsAdoptedException if the configuration is
+     *     outdated
+     */
+    static SettingsWiring open(
+            Optional<ConfigSource.Loaded> loaded, Store store, InstantSource clock) {
+        var wiring = new SettingsWiring();
+        wiring.follower = loaded.map(one -> new SettingsFollower(one, store, wiring, clock));
+        wiring.follower.ifPresent(SettingsFollower::adoptAtStart);
+        return wiring;
+    }
+
+    void register(
+            OperationWiring.Parts parts,
+            Supplier<Optional<Operation>> operation,
+            List<OperationKind> kinds,
+            List<UnaryOperator<ApiHandler>> routes) {
+        this.parts = parts;
+        this.operation = operation;
+        if (follower.isEmpty()) {
+            return;
+        }
+        var monitor = parts.monitor();
+        route = new SettingsRoute(follower.get(), monitor::pollSettings);
+        kinds.add(new SettingsOperation(follower.get(), monitor::pollSettings, parts.clock()));
+        routes.add(route::before);
+        monitor.add(this);
+    }
+
+    @Override
+    public void addToReport(ObjectNode report) {
+        report.withObjectProperty("setup")
+                .set("settings", ServerReports.JSON.valueToTree(follower.orElseThrow().report()));
+    }
+
+    @Override
+    public List<Problem> problems(ServerReports servers) {
+        return isChanging() ? List.of() : route.view(parts.monitor().settings()).warnings();
+    }
+
+    private boolean isChanging() {
+        return operation
+                .get()
+                .filter(one -> one.active() && one.plan().kind().equals(SettingsChange.KIND))
+                .isPresent();
+    }
+
+    void start(ApiServer opened, Archive started, CompletableFuture<Throwable> fault) {
+        api.complete(opened);
+        archive.complete(started);
+        follower.ifPresent(one -> one.start(this::isChanging, fault::complete));
+    }
+
+    @Override
+    public void validate(ServerConfig next, List<String> changed) throws IOException {
+        validateFiles(next);
+        parts.encryption().validate(next.encryption());
+        new ApiCertificateNames(next).requireAddable();
+        // An archive that is away for a while must not prevent other changes.
+        if (changed.contains(ClusterSettings.ARCHIVE_URL)) {
+            next.backups().archive().offSite().ifPresent(Archive::validate);
+        }
+    }
+
+    /** Gives a configuration and its files to the readers of a start. */
+    static void validateFiles(ServerConfig next) throws IOException {
+        try {
+            var _ = StoreSettings.of(next);
+            var _ = TokenSigning.of(next);
+            var _ = BuiltInScheduler.of(next.scheduler());
+            var _ = AuthorizationFile.read(next.authorizationConfig());
+            var _ = AdmissionWiring.read(next);
+            var _ = KubeletAccess.upstream(next);
+            var _ = next.etcd().map(etcd -> Server.etcdConfig(next, etcd));
+            ApiServer.validateFiles(Server.apiServerConfig(next), next.tokens().issuer());
+        } catch (ServerStartException | IllegalArgumentException e) {
+            throw new ConfigException(e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public boolean canApply(String key, ServerConfig next) throws IOException {
+        return switch (key) {
+            case "token-file", "audit-policy-file", "backup-retention", CertificateNames.KEY ->
+                    true;
+            case "authentication-config" -> {
+                var file = next.authentication().configFile();
+                yield file.isPresent() && api.join().authentication().canSwitchTo(file.get());
+            }
+            case ClusterSettings.ARCHIVE_URL ->
+                    parts.config().backups().archive().offSite().orElse(null)
+                                    instanceof ArchiveUrl.S3 running
+                            && next.backups().archive().offSite().orElse(null)
+                                    instanceof ArchiveUrl.S3 wanted
+                            && running.isSamePlace(wanted);
+            default -> false;
+        };
+    }
+
+    @Override
+    public void apply(String key, ServerConfig next) {
+        switch (key) {
+            case CertificateNames.KEY -> parts.certificates().addNames(next);
+            case "token-file" -> api.join().reloadTokenFile(Server.apiServerConfig(next));
+            case "audit-policy-file" -> api.join().reloadAuditPolicy(Server.apiServerConfig(next));
+            case "backup-retention" -> parts.backups().retain(next.backups().retention());
+            case "authentication-config" ->
+                    api.join()
+                            .authentication()
+                            .switchTo(next.authentication().configFile().orElseThrow());
+            case ClusterSettings.ARCHIVE_URL ->
+                    archive.join().useUrl(next.backups().archive().offSite().orElseThrow());
+            default -> throw new IllegalArgumentException(key + " needs a restart");
+        }
+    }
+
+    @Override
+    public void close() {
+        follower.ifPresent(SettingsFollower::close);
+    }
+}
