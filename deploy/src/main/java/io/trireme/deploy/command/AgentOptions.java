@@ -40,7 +40,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The options of {@code trireme agent}, and their translation into its configuration. */
-final class AgentOptions {
+public final class AgentOptions {
     private static final String DEFAULT = " (default: ${DEFAULT-VALUE})";
     private static final Pattern TAINT =
             Pattern.compile("([^=:]+)(?:=([^=:]*))?:(NoSchedule|PreferNoSchedule|NoExecute)");
@@ -212,7 +212,7 @@ final class AgentOptions {
     /**
      * @throws ConfigException or AgentConfigException if a value is invalid
      */
-    AgentConfig config() throws IOException {
+    public AgentConfig config() throws IOException {
         return new AgentConfig(
                 new JoinConfig(
                         servers,
@@ -301,7 +301,7 @@ final class AgentOptions {
         };
     }
 
-    static String hostName() throws IOException {
+    public static String hostName() throws IOException {
         return Files.readString(Path.of("/proc/sys/kernel/hostname"))
                 .strip()
                 .toLowerCase(Locale.ROOT);

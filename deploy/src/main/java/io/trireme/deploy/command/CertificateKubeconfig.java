@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A kubeconfig whose user has a client certificate, as {@code trireme kubeconfig} prints. */
-final class CertificateKubeconfig {
+public final class CertificateKubeconfig {
     private CertificateKubeconfig() {}
 
     /**
@@ -18,7 +18,7 @@ final class CertificateKubeconfig {
      *
      * @throws ConfigException naming the file and the fault in it
      */
-    static HttpTransportConfig read(Path file) throws IOException, InterruptedException {
+    public static HttpTransportConfig read(Path file) throws IOException, InterruptedException {
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
             throw new ConfigException("cannot read the kubeconfig " + file);
         }

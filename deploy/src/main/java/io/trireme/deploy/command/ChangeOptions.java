@@ -6,18 +6,18 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The options that end a command before the change that the cluster carries out for it. */
-final class ChangeOptions {
+public final class ChangeOptions {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
     @Option(names = "--dry-run", description = "print the plan, and change nothing")
-    boolean dryRun;
+    public boolean dryRun;
 
     @Option(names = "--no-wait", description = "return once the cluster has accepted the change")
-    boolean noWait;
+    public boolean noWait;
 
     /** Checks the spelling, because add-ons were released accepting {@code --timeout} here. */
-    void requireValid() {
+    public void requireValid() {
         if (noWait
                 && spec.commandLine().getParseResult().expandedArgs().stream()
                         .anyMatch(word -> word.matches("--wait(=.*)?"))) {

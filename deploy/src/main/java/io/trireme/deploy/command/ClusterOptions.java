@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The options of the commands that create, stop or look into a local cluster. */
-final class ClusterOptions {
+public final class ClusterOptions {
     @Option(
             names = "--dir",
             scope = ScopeType.INHERIT,
@@ -37,7 +37,7 @@ final class ClusterOptions {
     private boolean kubeconfigChecked;
 
     /** The directory that {@code --dir} names. */
-    Optional<Path> named() {
+    public Optional<Path> named() {
         return Optional.ofNullable(folder).map(ClusterOptions::absolute);
     }
 
@@ -46,7 +46,7 @@ final class ClusterOptions {
      *
      * @throws ConfigException if there is none, or {@code --kubeconfig} names another
      */
-    LocalCluster local() throws IOException {
+    public LocalCluster local() throws IOException {
         LocalCluster cluster = LocalCluster.require(place());
         var own = new OwnCluster.Local(cluster);
         if (kubeconfig != null && !kubeconfigChecked && !own.isDamagedWith(kubeconfig)) {
@@ -57,11 +57,11 @@ final class ClusterOptions {
     }
 
     /** For a command that writes the kubeconfig. The others call {@link #local}. */
-    LocalCluster.Place place() {
+    public LocalCluster.Place place() {
         return place(Optional.ofNullable(folder), Optional.ofNullable(kubeconfig));
     }
 
-    static LocalCluster.Place place(Optional<Path> folder, Optional<Path> kubeconfig) {
+    public static LocalCluster.Place place(Optional<Path> folder, Optional<Path> kubeconfig) {
         Path home = DefaultCluster.home();
         Path cluster = folder.map(ClusterOptions::absolute).orElseGet(DefaultCluster::directory);
         var named = folder.or(DefaultCluster::findPackageDirectory);

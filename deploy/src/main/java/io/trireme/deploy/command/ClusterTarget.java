@@ -34,7 +34,7 @@ import java.util.function.Supplier;
  * else this machine's own, else that of {@code ~/.kube/config}. It is chosen once, because the
  * command itself may replace the CA or stop a server.
  */
-final class ClusterTarget {
+public final class ClusterTarget {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
@@ -182,7 +182,7 @@ final class ClusterTarget {
     /**
      * Skips a server whose credentials this user cannot read, for a command that changes nothing.
      */
-    void preferKubeconfig() throws IOException {
+    public void preferKubeconfig() throws IOException {
         boolean usable =
                 Files.isReadable(defaults.local())
                         || Files.isReadable(defaults.machine().adminKubeconfig());
@@ -212,33 +212,33 @@ final class ClusterTarget {
     }
 
     /** Whether a flag names the cluster. */
-    boolean isNamed() {
+    public boolean isNamed() {
         return directory != null || configuration != null || kubeconfig != null || context != null;
     }
 
     /** Whether this machine is a worker, and no local cluster exists or was named. */
-    boolean isWorker() {
+    public boolean isWorker() {
         return !isNamed() && defaults.isWorker();
     }
 
     /** Whether the command acts as a kubeconfig's user, and not with the cluster's files. */
-    boolean isRemote() {
+    public boolean isRemote() {
         choose();
         return remote;
     }
 
     /** The cluster's name in plans and prompts. */
-    String name() {
+    public String name() {
         return isRemote() ? named.orElseThrow().name() : own.orElseThrow().name();
     }
 
     /** Names the cluster on standard error, for a command that has no plan to name it in. */
-    void announce() {
+    public void announce() {
         note("Cluster: " + name());
     }
 
     /** The namespace to use if the command names none. */
-    String namespace() {
+    public String namespace() {
         choose();
         // KUBECONFIG may have selected a cluster's files, and its context still counts.
         return named.or(() -> isNamed() ? Optional.empty() : defaults.findVariableContext())
@@ -247,17 +247,17 @@ final class ClusterTarget {
     }
 
     /** The cluster's one address, for a command that stays with the server that it reaches. */
-    Endpoint endpoint() {
+    public Endpoint endpoint() {
         requireNotDisplaced();
         return named.isPresent() ? namedEndpoint.get() : Endpoint.asAdmin(own().api(), pkiDir());
     }
 
-    AdminClient client() {
+    public AdminClient client() {
         return client(AdminClient.TIMEOUT);
     }
 
     /** A client that moves to another server when one fails. */
-    AdminClient client(Duration timeout) {
+    public AdminClient client(Duration timeout) {
         requireNotDisplaced();
         if (isRemote()) {
             var cluster = new RemoteCluster(endpoint(), timeout);
@@ -267,7 +267,7 @@ final class ClusterTarget {
                 () -> own().servers(Comparators.min(timeout, StatusReader.TIMEOUT)), timeout);
     }
 
-    StatusReader statusReader(Duration timeout) {
+    public StatusReader statusReader(Duration timeout) {
         return StatusReader.of(
                 isRemote() ? new RemoteCluster(endpoint(), timeout) : () -> own().servers(timeout),
                 timeout);
@@ -283,7 +283,7 @@ final class ClusterTarget {
     }
 
     /** A command line for the same cluster, to be shown to the user. */
-    String hint(String arguments) {
+    public String hint(String arguments) {
         if (isRemote()) {
             return CommandHint.of(
                             arguments
@@ -302,19 +302,19 @@ final class ClusterTarget {
     }
 
     /** The kubeconfig by which the cluster was chosen. */
-    Optional<NamedKubeconfig> findKubeconfig() {
+    public Optional<NamedKubeconfig> findKubeconfig() {
         choose();
         return named;
     }
 
     /** The cluster of {@code trireme up}, if the command uses the files of one. */
-    Optional<LocalCluster> findLocal() {
+    public Optional<LocalCluster> findLocal() {
         return !isRemote() && own() instanceof OwnCluster.Local(var cluster)
                 ? Optional.of(cluster)
                 : Optional.empty();
     }
 
-    Optional<OwnCluster> findOwn() {
+    public Optional<OwnCluster> findOwn() {
         choose();
         return own;
     }
@@ -324,7 +324,7 @@ final class ClusterTarget {
      *
      * @throws ConfigException if they are not on this machine
      */
-    OwnCluster own() {
+    public OwnCluster own() {
         if (findOwn().isEmpty()) {
             try {
                 OwnCluster here =
@@ -345,29 +345,29 @@ final class ClusterTarget {
     }
 
     /** Empty for a local cluster. */
-    Optional<Path> serverFile() {
+    public Optional<Path> serverFile() {
         return own() instanceof OwnCluster.OfServer(var file)
                 ? Optional.of(file)
                 : Optional.empty();
     }
 
     /** Empty for a local cluster. */
-    Optional<ServerConfig> server() {
+    public Optional<ServerConfig> server() {
         return serverFile().map(file -> ServerConfig.load(file, List.of()));
     }
 
-    LocalCluster local() {
+    public LocalCluster local() {
         if (own() instanceof OwnCluster.Local(var cluster)) {
             return cluster;
         }
         throw new ConfigException("this command needs a local cluster; name one with --dir");
     }
 
-    List<ServerConfig> serversHere() {
+    public List<ServerConfig> serversHere() {
         return own().configurations();
     }
 
-    Path pkiDir() {
+    public Path pkiDir() {
         return own().pkiDir();
     }
 }

@@ -6,15 +6,15 @@ import picocli.CommandLine.Spec;
 import java.io.PrintWriter;
 
 /** A command that only has subcommands. Without one, it prints its help. */
-abstract class CommandGroup implements Runnable {
-    @Spec CommandSpec spec;
+public abstract class CommandGroup implements Runnable {
+    @Spec public CommandSpec spec;
 
     @Override
     public final void run() {
         spec.commandLine().usage(out());
     }
 
-    final PrintWriter out() {
+    public final PrintWriter out() {
         return spec.commandLine().getOut();
     }
 }

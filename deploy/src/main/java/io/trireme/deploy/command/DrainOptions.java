@@ -8,7 +8,7 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /** The options of every command that drains a node. */
-final class DrainOptions {
+public final class DrainOptions {
     @Option(
             names = "--delete-unmanaged-pods",
             description = "let a drain evict pods that have no controller; they are lost")
@@ -19,7 +19,7 @@ final class DrainOptions {
             description = "let a drain evict pods with emptyDir volumes; that data is lost")
     private boolean emptyDirData;
 
-    Set<DrainLoss> accepted() {
+    public Set<DrainLoss> accepted() {
         var accepted = EnumSet.noneOf(DrainLoss.class);
         if (unmanagedPods) {
             accepted.add(DrainLoss.UNMANAGED_PODS);

@@ -25,8 +25,9 @@ import java.util.SequencedMap;
  * @param clusterId of the cluster
  * @param addresses by the server's name, in the order in which they are tried
  */
-record EtcdEndpoints(String clusterId, SequencedMap<String, HostPort> addresses, EtcdTls tls) {
-    EtcdEndpoints {
+public record EtcdEndpoints(
+        String clusterId, SequencedMap<String, HostPort> addresses, EtcdTls tls) {
+    public EtcdEndpoints {
         addresses = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(addresses));
     }
 
@@ -73,7 +74,7 @@ record EtcdEndpoints(String clusterId, SequencedMap<String, HostPort> addresses,
                                 .require("copy the operator's etcd-client.* there")));
     }
 
-    static EtcdEndpoints of(ClusterTarget cluster) {
+    public static EtcdEndpoints of(ClusterTarget cluster) {
         Optional<ServerConfig> server = cluster.server();
         cluster.requireNotDisplaced();
         return server.map(EtcdEndpoints::of).orElseGet(() -> of(cluster.local()));
@@ -84,7 +85,7 @@ record EtcdEndpoints(String clusterId, SequencedMap<String, HostPort> addresses,
     }
 
     /** What is asked at a door. */
-    interface Question<T> {
+    public interface Question<T> {
         T ask(InetSocketAddress door, EtcdTls tls) throws IOException;
     }
 
@@ -92,7 +93,7 @@ record EtcdEndpoints(String clusterId, SequencedMap<String, HostPort> addresses,
      * Empty if the command must use the Kubernetes API: from another machine, or without {@code
      * etcd-bind}.
      */
-    static Optional<EtcdEndpoints> find(ClusterTarget cluster) {
+    public static Optional<EtcdEndpoints> find(ClusterTarget cluster) {
         return cluster.isRemote()
                         || cluster.server().filter(own -> own.etcd().isEmpty()).isPresent()
                 ? Optional.empty()
@@ -104,7 +105,7 @@ record EtcdEndpoints(String clusterId, SequencedMap<String, HostPort> addresses,
      *
      * @throws IOException if none does; says why each did not
      */
-    <T> T firstAnswer(Question<T> question) throws IOException {
+    public <T> T firstAnswer(Question<T> question) throws IOException {
         return ask(question, 1).getFirst();
     }
 
@@ -113,7 +114,7 @@ record EtcdEndpoints(String clusterId, SequencedMap<String, HostPort> addresses,
      *
      * @throws IOException if none does; says why each did not
      */
-    <T> List<T> answers(Question<T> question) throws IOException {
+    public <T> List<T> answers(Question<T> question) throws IOException {
         return ask(question, addresses.size());
     }
 

@@ -11,14 +11,14 @@ import java.util.concurrent.TimeUnit;
  * Keeps a role running until the process is asked to stop (SIGTERM, SIGINT), then closes it while
  * the JVM's shutdown waits, for a limited time.
  */
-final class Foreground {
+public final class Foreground {
     private static final Logger log = LoggerFactory.getLogger(Foreground.class);
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(12);
 
     private Foreground() {}
 
     /** Returns when the role is closed. */
-    static void run(AutoCloseable role) throws InterruptedException {
+    public static void run(AutoCloseable role) throws InterruptedException {
         var asked = new CountDownLatch(1);
         var closed = new CountDownLatch(1);
         Runtime.getRuntime()

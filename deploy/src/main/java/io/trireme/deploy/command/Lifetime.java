@@ -7,11 +7,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** The value of a {@code --ttl} option. */
-final class Lifetime {
+public final class Lifetime {
     private Lifetime() {}
 
     /** Empty for {@code 0}, which means no expiry. */
-    static Optional<Duration> parse(CommandSpec spec, String ttl) {
+    public static Optional<Duration> parse(CommandSpec spec, String ttl) {
         if (!ttl.matches("0|(?=.)([1-9][0-9]{0,5}h)?([1-9][0-9]{0,5}m)?([1-9][0-9]{0,5}s)?")) {
             throw new ParameterException(
                     spec.commandLine(),

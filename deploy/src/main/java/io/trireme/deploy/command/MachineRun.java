@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The options and the frame that {@code init}, {@code join} and {@code leave} have in common. */
-final class MachineRun implements Machine.Output {
+public final class MachineRun implements Machine.Output {
     /** The machine is installed, so the setup unit and the Ansible role must not try again. */
     private static final int EXIT_CHECK_FAILED = 4;
 
@@ -39,12 +39,12 @@ final class MachineRun implements Machine.Output {
 
     private boolean checkFailed;
 
-    interface Task {
+    public interface Task {
         /** Returns the report for {@code -o json}. */
         Object run(Machine machine) throws IOException, InterruptedException;
     }
 
-    int run(Task task) throws IOException, InterruptedException {
+    public int run(Task task) throws IOException, InterruptedException {
         try (var machine =
                 Machine.open(MachineRun::parseAgent, this, timeout, InstantSource.system())) {
             print(task.run(machine));
@@ -56,18 +56,18 @@ final class MachineRun implements Machine.Output {
         }
     }
 
-    void print(Object report) {
+    public void print(Object report) {
         display.report(report);
     }
 
-    Optional<CheckReport> checkNode(Machine machine) throws InterruptedException {
+    public Optional<CheckReport> checkNode(Machine machine) throws InterruptedException {
         return afterInstall(machine, check());
     }
 
     /**
      * Any other Node may still be joining, or be from a backup and show Ready although it is lost.
      */
-    Optional<CheckReport> checkFirstNode(Machine machine) throws InterruptedException {
+    public Optional<CheckReport> checkFirstNode(Machine machine) throws InterruptedException {
         return afterInstall(machine, check().withoutPeer());
     }
 
@@ -96,7 +96,7 @@ final class MachineRun implements Machine.Output {
         display.result(line);
     }
 
-    static AgentConfig parseAgent(List<String> arguments) {
+    public static AgentConfig parseAgent(List<String> arguments) {
         try {
             return CommandLine.populateCommand(new AgentOptions(), arguments.toArray(String[]::new))
                     .config();

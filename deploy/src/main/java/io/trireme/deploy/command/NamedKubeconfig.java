@@ -31,11 +31,11 @@ import java.util.stream.Collectors;
  * @param source the files, for messages
  * @param cas empty if the context has none
  */
-record NamedKubeconfig(
+public record NamedKubeconfig(
         String source, KubeconfigContext context, HostPort server, List<X509Certificate> cas) {
     private static final int HTTPS_PORT = 443;
 
-    static NamedKubeconfig read(List<Path> files, Optional<String> name) {
+    public static NamedKubeconfig read(List<Path> files, Optional<String> name) {
         String source = files.stream().map(Path::toString).collect(Collectors.joining(":"));
         try {
             var context = KubeconfigContext.read(files, name);
@@ -72,11 +72,11 @@ record NamedKubeconfig(
         return new ConfigException("cannot use the kubeconfig " + source + ": " + reason, cause);
     }
 
-    String name() {
+    public String name() {
         return "%s (context %s)".formatted(server.url(), context.name());
     }
 
-    Endpoint endpoint() {
+    public Endpoint endpoint() {
         try {
             return new Endpoint(
                     List.of(server.url()),

@@ -20,7 +20,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /** The options and the course of a command that starts an operation. */
-final class OperationOptions {
+public final class OperationOptions {
     @Mixin private ChangeOptions options;
     @Mixin private Prompt prompt;
     @Mixin private OperationWatch watch;
@@ -31,30 +31,30 @@ final class OperationOptions {
     private boolean allowDowntime;
 
     /** Work that needs the operator's confirmation, and must precede the start. */
-    interface Preparation {
+    public interface Preparation {
         void run() throws IOException, InterruptedException;
     }
 
     /** Whether a successful {@link #run} has seen the operation end. */
-    boolean waitsForEnd() {
+    public boolean waitsForEnd() {
         return !options.dryRun && !options.noWait;
     }
 
-    boolean isDryRun() {
+    public boolean isDryRun() {
         return options.dryRun;
     }
 
-    ProgressDisplay display() {
+    public ProgressDisplay display() {
         return watch.display();
     }
 
     /** Prints the plan, asks, starts the operation and waits for it. Returns the exit code. */
-    int run(ClusterTarget cluster, String kind, Map<String, String> parameters)
+    public int run(ClusterTarget cluster, String kind, Map<String, String> parameters)
             throws IOException, InterruptedException {
         return run(cluster, kind, parameters, () -> {});
     }
 
-    int run(
+    public int run(
             ClusterTarget cluster,
             String kind,
             Map<String, String> parameters,
@@ -124,7 +124,7 @@ final class OperationOptions {
         }
     }
 
-    static void print(ClusterTarget cluster, Plan plan, Consumer<String> out) {
+    public static void print(ClusterTarget cluster, Plan plan, Consumer<String> out) {
         out.accept("Cluster: " + cluster.name());
         out.accept(plan.steps().isEmpty() ? "Nothing to do." : "Plan: " + plan.summary());
         int number = 0;

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Follows an operation until it ends, needs the operator, or outlasts {@code --wait}. */
-final class OperationWatch {
+public final class OperationWatch {
     /** Above the reboot of a single server. */
     private static final Duration SILENCE_LIMIT = Duration.ofMinutes(20);
 
@@ -42,7 +42,7 @@ final class OperationWatch {
     record Report(
             String cluster, Plan plan, Optional<String> id, Optional<OperationStatus> operation) {}
 
-    ProgressDisplay display() {
+    public ProgressDisplay display() {
         return display;
     }
 
@@ -50,7 +50,7 @@ final class OperationWatch {
      * @param first the index of the first step to print
      * @return the last status
      */
-    OperationStatus follow(
+    public OperationStatus follow(
             ClusterTarget cluster, OperationsClient client, Plan plan, String id, int first)
             throws IOException, InterruptedException {
         announced = first;
@@ -119,11 +119,11 @@ final class OperationWatch {
         }
     }
 
-    static int exitCode(OperationStatus status) {
+    public static int exitCode(OperationStatus status) {
         return status.progress().phase() == Phase.FINISHED ? 0 : 1;
     }
 
-    static void printResult(OperationStatus status, Consumer<String> out) {
+    public static void printResult(OperationStatus status, Consumer<String> out) {
         Progress progress = status.progress();
         out.accept("The " + status.describe());
         if (!progress.skipped().isEmpty()) {

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A cluster whose files are on this machine. */
-sealed interface OwnCluster {
+public sealed interface OwnCluster {
     String name();
 
     /** The configurations of the servers on this machine. */

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * The output of a command that takes several steps. Progress goes to standard error. Plans and
  * results go to standard output, unless {@code -o json} reserves that for the report.
  */
-final class ProgressDisplay {
+public final class ProgressDisplay {
     private static final String CYAN = "\033[36m";
     private static final String RESET = "\033[0m";
 
@@ -28,7 +28,7 @@ final class ProgressDisplay {
     @Mixin private ReportFormat format;
     private List<String> shownDetails = List.of();
 
-    void progress(String line) {
+    public void progress(String line) {
         print(spec.commandLine().getErr(), line);
     }
 
@@ -36,12 +36,12 @@ final class ProgressDisplay {
         labelled("[%d/%d]".formatted(number, count), text);
     }
 
-    void step(String subject, String state) {
+    public void step(String subject, String state) {
         labelled("%-18s".formatted(subject), state);
     }
 
     /** Shows what the current step is waiting for. A detail that persists is shown once. */
-    void details(List<String> details) {
+    public void details(List<String> details) {
         for (String detail : details) {
             if (!detail.isEmpty() && !shownDetails.contains(detail)) {
                 progress(detail.indent(6).stripTrailing());
@@ -50,27 +50,27 @@ final class ProgressDisplay {
         shownDetails = details;
     }
 
-    void result(String line) {
+    public void result(String line) {
         print(results(), line);
     }
 
-    PrintWriter results() {
+    public PrintWriter results() {
         return format.isJson() ? spec.commandLine().getErr() : spec.commandLine().getOut();
     }
 
     /** Prints the report if {@code -o json} was given. */
-    void report(Object report) {
+    public void report(Object report) {
         if (format.isJson()) {
             format.print(spec.commandLine().getOut(), report);
         }
     }
 
     /** Prints either the report or the text, so that no token in them reaches standard error. */
-    void report(Object report, String text) {
+    public void report(Object report, String text) {
         format.print(spec.commandLine().getOut(), report, text);
     }
 
-    void report(Object report, Consumer<PrintWriter> text) {
+    public void report(Object report, Consumer<PrintWriter> text) {
         format.print(spec.commandLine().getOut(), report, text);
     }
 
@@ -79,7 +79,7 @@ final class ProgressDisplay {
      *
      * @param target the cluster, machine or directory that would change
      */
-    int dryRun(String target, List<String> steps) {
+    public int dryRun(String target, List<String> steps) {
         record Report(boolean dryRun, String target, List<String> steps) {}
         result("Plan for " + target + ":");
         steps.forEach(step -> result("  " + step));
@@ -89,12 +89,12 @@ final class ProgressDisplay {
     }
 
     /** A command's work, which fills in its report and returns the exit code. */
-    interface Work<E extends Exception> {
+    public interface Work<E extends Exception> {
         int run(ObjectNode report) throws IOException, E;
     }
 
     /** Sends all that the work prints to {@link #results}, and prints its report if it succeeds. */
-    <E extends Exception> int reporting(Work<E> work) throws IOException, E {
+    public <E extends Exception> int reporting(Work<E> work) throws IOException, E {
         ObjectNode report = JsonNodeFactory.instance.objectNode();
         PrintWriter out = spec.commandLine().getOut();
         spec.commandLine().setOut(results());

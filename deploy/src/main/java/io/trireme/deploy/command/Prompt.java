@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.util.Optional;
 
 /** The option {@code --yes} and the question that it answers, which must name the cluster. */
-final class Prompt {
+public final class Prompt {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
@@ -29,7 +29,7 @@ final class Prompt {
     }
 
     /** Like {@link #confirm}, but without a terminal it demands {@code --yes}. */
-    void require(String question) throws IOException {
+    public void require(String question) throws IOException {
         if (!canConfirm()) {
             throw new ParameterException(
                     spec.commandLine(), "there is no terminal to confirm this on; pass --yes");
@@ -42,7 +42,7 @@ final class Prompt {
      *
      * @throws IOException if the operator declines
      */
-    void confirm(String question) throws IOException {
+    public void confirm(String question) throws IOException {
         Optional<Console> terminal = yes ? Optional.empty() : findTerminal();
         if (terminal.isPresent()) {
             spec.commandLine().getOut().flush();

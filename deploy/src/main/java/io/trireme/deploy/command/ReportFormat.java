@@ -8,7 +8,7 @@ import java.io.PrintWriter;
 import java.util.function.Consumer;
 
 /** The option {@code -o} of a command that reports something. */
-final class ReportFormat {
+public final class ReportFormat {
     /** The option's values. The first two mean the same. */
     enum Format {
         text,
@@ -22,22 +22,22 @@ final class ReportFormat {
             description = "text (the default; also called table) or json")
     private Format format = Format.text;
 
-    boolean isJson() {
+    public boolean isJson() {
         return format == Format.json;
     }
 
-    void print(PrintWriter out, Object report) {
+    public void print(PrintWriter out, Object report) {
         out.println(
                 JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(report));
         out.flush();
     }
 
     /** Prints the report as JSON, or else the text. */
-    void print(PrintWriter out, Object report, String text) {
+    public void print(PrintWriter out, Object report, String text) {
         print(out, report, writer -> writer.print(text));
     }
 
-    void print(PrintWriter out, Object report, Consumer<PrintWriter> text) {
+    public void print(PrintWriter out, Object report, Consumer<PrintWriter> text) {
         if (isJson()) {
             print(out, report);
         } else {

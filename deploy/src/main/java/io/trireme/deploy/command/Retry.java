@@ -11,13 +11,13 @@ import java.time.Duration;
  * The rule for repeating a request: through an election, but not after a rejection, nor if it may
  * have ended a server.
  */
-final class Retry {
-    static final Duration LIMIT = Duration.ofSeconds(15);
+public final class Retry {
+    public static final Duration LIMIT = Duration.ofSeconds(15);
     static final Duration PAUSE = Duration.ofMillis(500);
 
     private Retry() {}
 
-    static <T> T call(Wait.Attempt<T, IOException> request)
+    public static <T> T call(Wait.Attempt<T, IOException> request)
             throws IOException, InterruptedException {
         return call(request, LIMIT);
     }

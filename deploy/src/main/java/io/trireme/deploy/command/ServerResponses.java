@@ -2,6 +2,7 @@ package io.trireme.deploy.command;
 
 import io.trireme.client.ApiCall;
 import io.trireme.config.admin.AdminClient;
+import io.trireme.operations.status.ServerStatus;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -14,19 +15,19 @@ import java.util.TreeMap;
  *
  * @param failures a sentence for each server that has no result
  */
-record ServerResponses<T>(SortedMap<String, T> results, List<String> failures) {
+public record ServerResponses<T>(SortedMap<String, T> results, List<String> failures) {
     /** A call for one server. */
-    interface Call<T> {
+    public interface Call<T> {
         T on(AdminClient server) throws IOException, InterruptedException;
     }
 
-    static <T> ServerResponses<T> collect(AdminClient client, ApiCall call, Class<T> type)
+    public static <T> ServerResponses<T> collect(AdminClient client, ApiCall call, Class<T> type)
             throws IOException, InterruptedException {
         return collect(client, server -> server.send(call, type));
     }
 
     /** Calls the servers in turn, and fails only if all of them fail. */
-    static <T> ServerResponses<T> collect(AdminClient client, Call<T> call)
+    public static <T> ServerResponses<T> collect(AdminClient client, Call<T> call)
             throws IOException, InterruptedException {
         var results = new TreeMap<String, T>();
         var failures = new ArrayList<String>();
@@ -42,5 +43,18 @@ record ServerResponses<T>(SortedMap<String, T> results, List<String> failures) {
             throw new IOException(String.join("; ", failures));
         }
         return new ServerResponses<>(results, failures);
+    }
+
+    /** The servers that responded, the ready ones first. */
+    public static List<ServerStatus> responding(List<ServerStatus> servers) throws IOException {
+        var up =
+                servers.stream()
+                        .filter(server -> server.raft().isPresent())
+                        .sorted((one, other) -> Boolean.compare(other.ready(), one.ready()))
+                        .toList();
+        if (up.isEmpty()) {
+            throw new IOException("no server responded; see trireme status");
+        }
+        return up;
     }
 }

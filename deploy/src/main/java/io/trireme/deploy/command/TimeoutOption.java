@@ -9,7 +9,7 @@ import picocli.CommandLine.TypeConversionException;
 import java.time.Duration;
 
 /** The option {@code --timeout} of a command that calls a server. */
-final class TimeoutOption {
+public final class TimeoutOption {
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
@@ -17,12 +17,12 @@ final class TimeoutOption {
             description = "how long to wait for each response, such as 30s or 2m")
     private Duration timeout;
 
-    Duration orElse(Duration preset) {
+    public Duration orElse(Duration preset) {
         return timeout == null ? preset : timeout;
     }
 
     /** Reads a positive duration; a bare number is seconds. */
-    static final class Converter implements ITypeConverter<Duration> {
+    public static final class Converter implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {
             return Values.findDuration(text.matches("[0-9]+") ? text + "s" : text)

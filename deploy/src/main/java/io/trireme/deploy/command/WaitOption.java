@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 
 /** The option {@code --wait} of a command that begins work which the servers finish. */
-final class WaitOption {
+public final class WaitOption {
 
     @Option(
             names = "--wait",
@@ -20,7 +20,7 @@ final class WaitOption {
     private Duration limit;
 
     /** Reads a duration as {@code --timeout} does. Zero means one check without a wait. */
-    static final class Converter implements ITypeConverter<Duration> {
+    public static final class Converter implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {
             return text.matches("0+(ms|s|m|h)?")
@@ -34,7 +34,7 @@ final class WaitOption {
      * @param command the one whose {@code status} shows the progress
      * @param poll fails until the work has finished
      */
-    <T> T until(String work, String command, Wait.Attempt<T, IOException> poll)
+    public <T> T until(String work, String command, Wait.Attempt<T, IOException> poll)
             throws IOException, InterruptedException {
         try {
             return Wait.upTo(limit).retry(poll, IOException.class::isInstance);

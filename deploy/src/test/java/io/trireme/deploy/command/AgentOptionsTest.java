@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.Taint;
 import io.trireme.api.pod.Amounts;
 import io.trireme.config.ConfigException;
 import io.trireme.config.admin.RejectedException;
+import io.trireme.deploy.command.run.AgentCommand;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.kubelet.CloudConfig;
 

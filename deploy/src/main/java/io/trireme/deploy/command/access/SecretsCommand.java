@@ -1,0 +1,261 @@
+package io.trireme.deploy.command.access;
+
+import io.trireme.config.admin.AdminClient;
+import io.trireme.config.admin.RejectedException;
+import io.trireme.config.pki.EncryptionKey;
+import io.trireme.config.pki.RecoveryKey;
+import io.trireme.config.pki.RecoveryKeys;
+import io.trireme.deploy.command.ClusterTarget;
+import io.trireme.deploy.command.CommandGroup;
+import io.trireme.deploy.command.OperationOptions;
+import io.trireme.deploy.command.ProgressDisplay;
+import io.trireme.deploy.command.Prompt;
+import io.trireme.deploy.command.ServerResponses;
+import io.trireme.deploy.command.TimeoutOption;
+import io.trireme.deploy.command.WaitOption;
+import io.trireme.deploy.command.backup.ArchivePurge;
+import io.trireme.operations.backups.BackupRoutes;
+import io.trireme.operations.rotation.RecoveryKeyRotation;
+import io.trireme.operations.status.ServerStatus;
+import io.trireme.operations.status.StatusReader;
+import io.trireme.protection.backup.NewFile;
+import io.trireme.protection.encryption.SecretsRoutes;
+import io.trireme.protection.encryption.SecretsStatus;
+import io.trireme.protection.encryption.SecretsStatus.Progress;
+import io.trireme.store.ClusterVersion;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Encryption at rest. The servers do the work, so the command can be stopped at any time. */
+@Command(
+        name = "secrets",
+        description =
+                "Shows and rotates the encryption of Secrets at rest, and replaces the recovery key.",
+        mixinStandardHelpOptions = true)
+public final class SecretsCommand extends CommandGroup {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    @Mixin private ClusterTarget cluster;
+
+    @Command(
+            name = "status",
+            description = {
+                "Shows the keys in use and each server's progress.",
+                "Exits with 1 if Secrets are not encrypted, or a rotation has not finished."
+            },
+            mixinStandardHelpOptions = true)
+    int status(@Mixin ProgressDisplay display, @Mixin TimeoutOption timeout)
+            throws IOException, InterruptedException {
+        try (var reader = cluster.statusReader(timeout.orElse(TIMEOUT))) {
+            SecretsStatus status = read(reader, reader.read().servers());
+            display.report(status, out -> SecretsText.print(out, status));
+            return status.encrypted() && status.progress() == Progress.done ? 0 : 1;
+        }
+    }
+
+    @Command(
+            name = "rotate",
+            description = {
+                "Encrypts all Secrets with a new data key, and erases the old values from the store.",
+                "It turns encryption on in a cluster that has no key. The servers finish the",
+                "rotation if this command is stopped; one that is down catches up by itself."
+            },
+            mixinStandardHelpOptions = true)
+    int rotate(
+            @Option(
+                            names = "--new-key",
+                            description =
+                                    "also add a new key to encryption.key on every server, and change to it; all servers must be up")
+                    boolean newKey,
+            @Option(
+                            names = "--purge-archive",
+                            description =
+                                    "afterwards purge the archive and the scheduled backups, which otherwise keep the old values until they expire")
+                    boolean purgeArchive,
+            @Option(
+                            names = "--dry-run",
+                            description = "print what would be done, and change nothing")
+                    boolean dryRun,
+            @Mixin Prompt prompt,
+            @Mixin UnarchivedOption unarchived,
+            @Mixin WaitOption wait,
+            @Mixin ProgressDisplay display,
+            @Mixin TimeoutOption timeout)
+            throws IOException, InterruptedException {
+        try (var reader = cluster.statusReader(timeout.orElse(TIMEOUT))) {
+            List<ServerStatus> servers = reader.read().servers();
+            SecretsStatus before = read(reader, servers);
+            if (before.reason().equals(SecretsStatus.VERSION_TOO_LOW)) {
+                throw new IOException(before.reason());
+            }
+            boolean addsKey = newKey || before.needsKey();
+            if (addsKey) {
+                requireAllUp(servers);
+            }
+            var steps = new ArrayList<String>();
+            if (addsKey) {
+                steps.add("add an encryption key on every server");
+            }
+            steps.add("encrypt all Secrets with a new data key");
+            steps.add(
+                    "erase the old values"
+                            + (purgeArchive
+                                    ? ", the archive's history and the old scheduled backups"
+                                    : ""));
+            if (dryRun) {
+                return display.dryRun(cluster.name(), steps);
+            }
+            display.progress("Plan for " + cluster.name() + ": " + String.join(", ", steps) + ".");
+            if (purgeArchive) {
+                prompt.confirm(ArchivePurge.question(cluster));
+            }
+            String keyId = addsKey ? distributeKey(reader, servers, display) : "";
+            long generation =
+                    reader.post(
+                                    ServerResponses.responding(servers).getFirst(),
+                                    SecretsRoutes.ROTATE + unarchived.query(),
+                                    keyId)
+                            .required("generation")
+                            .asLong();
+            display.progress("Rotation " + generation + " has begun.");
+            SecretsStatus after = wait.until("rotation", "secrets", () -> requireRotated(reader));
+            if (after.clusterVersion() >= ClusterVersion.ARCHIVE.value()) {
+                if (purgeArchive) {
+                    var _ = ArchivePurge.purgeAndWait(reader, wait, display::progress);
+                } else {
+                    display.progress(
+                            "The archive and the scheduled backups keep the old values until they expire; `%s` deletes them."
+                                    .formatted(cluster.hint("backup purge")));
+                }
+            }
+            display.report(after, out -> SecretsText.print(out, after));
+            return 0;
+        }
+    }
+
+    @Command(
+            name = "rotate-recovery-key",
+            description = {
+                "Replaces recovery.key on all servers, and says which key opens what.",
+                "The old key is kept, because earlier backups need it. Nothing restarts."
+            },
+            mixinStandardHelpOptions = true)
+    int rotateRecoveryKey(@Mixin OperationOptions operation, @Mixin UnarchivedOption unarchived)
+            throws IOException, InterruptedException {
+        if (cluster.isRemote()) {
+            try {
+                return operation.run(cluster, RecoveryKeyRotation.KIND, unarchived.parameters());
+            } finally {
+                // Also after a failure, because some servers may have the new key.
+                operation
+                        .display()
+                        .progress(
+                                "Once the key is replaced, your copy opens only earlier backups. Keep it, and run `%s`."
+                                        .formatted(
+                                                cluster.hint(
+                                                        "secrets save-recovery-key NEW_FILE")));
+            }
+        }
+        Path pkiDir = cluster.pkiDir();
+        Optional<RecoveryKey> old = RecoveryKeys.findCurrent(pkiDir);
+        int exitCode = operation.run(cluster, RecoveryKeyRotation.KIND, unarchived.parameters());
+        // Also after a failure, because the operator needs a key that is in use anywhere.
+        if (!RecoveryKeys.findCurrent(pkiDir).equals(old)) {
+            SecretsText.printRecoveryKeys(operation.display().results(), pkiDir, cluster::hint);
+        }
+        return exitCode;
+    }
+
+    @Command(
+            name = "save-recovery-key",
+            description = {
+                "Saves the cluster's current recovery key to a new file.",
+                "Keep it apart from the backups: together they hold all keys and Secrets."
+            },
+            mixinStandardHelpOptions = true)
+    int saveRecoveryKey(
+            @Parameters(paramLabel = "FILE", description = "the file to create; it must not exist")
+                    Path file,
+            @Mixin ProgressDisplay display)
+            throws IOException, InterruptedException {
+        try (var made = NewFile.begin(file);
+                var client = cluster.client()) {
+            var call = AdminClient.emptyPost(BackupRoutes.RECOVERY_KEY);
+            var responses = ServerResponses.collect(client, call, BackupRoutes.KeyFile.class);
+            var keys = responses.results().values().stream().distinct().toList();
+            if (keys.size() > 1) {
+                throw new RejectedException(
+                        "the servers have different recovery keys; wait until a running rotation has ended, or run `%s`"
+                                .formatted(cluster.hint("secrets rotate-recovery-key")));
+            }
+            responses.failures().forEach(failure -> display.progress("warning: " + failure));
+            made.write(out -> out.write(keys.getFirst().text().getBytes(StandardCharsets.UTF_8)));
+            String id = RecoveryKey.read(made.part()).id();
+            display.result(
+                    "Saved the recovery key %s of %s to %s."
+                            .formatted(id, cluster.name(), made.keep()));
+            display.report(new TreeMap<>(Map.of("file", made.target().toString(), "key", id)));
+            return 0;
+        }
+    }
+
+    private static void requireAllUp(List<ServerStatus> servers) throws IOException {
+        for (ServerStatus server : servers) {
+            if (server.raft().isEmpty()) {
+                throw new IOException(
+                        "a new encryption key must reach every server; %s: %s"
+                                .formatted(server.name(), server.reason()));
+            }
+        }
+    }
+
+    /** A key that reaches only some servers stays unused. */
+    private static String distributeKey(
+            StatusReader reader, List<ServerStatus> servers, ProgressDisplay display)
+            throws IOException, InterruptedException {
+        var key = EncryptionKey.generate();
+        for (ServerStatus server : servers) {
+            var _ = reader.post(server, SecretsRoutes.KEYS, key.base64());
+        }
+        display.progress(
+                "Added the key %s to %s on every server. Keep a copy of that file: new backups need it."
+                        .formatted(key.id(), EncryptionKey.FILE_NAME));
+        return key.id();
+    }
+
+    /** Requires that the rotation is done on every server that responds. */
+    private static SecretsStatus requireRotated(StatusReader reader)
+            throws IOException, InterruptedException {
+        List<ServerStatus> servers = reader.read().servers();
+        var up = ServerResponses.responding(servers).stream().map(ServerStatus::name).toList();
+        SecretsStatus status = read(reader, servers);
+        if (status.progress() == Progress.rewriting
+                || status.servers().stream()
+                        .anyMatch(one -> !one.erased() && up.contains(one.name()))) {
+            throw new IOException("it is still " + status.progress());
+        }
+        return status;
+    }
+
+    private static SecretsStatus read(StatusReader reader, List<ServerStatus> servers)
+            throws IOException, InterruptedException {
+        ServerStatus server = ServerResponses.responding(servers).getFirst();
+        if (server.versions().filter(versions -> versions.server() == 1).isPresent()) {
+            throw new IOException(SecretsStatus.VERSION_TOO_LOW);
+        }
+        return reader.get(server, SecretsRoutes.STATUS, SecretsStatus.class);
+    }
+}

@@ -1,0 +1,2 @@
+/** The commands that manage access and keys. */
+package io.trireme.deploy.command.access;

@@ -1,0 +1,2 @@
+/** The commands that back up and recover. */
+package io.trireme.deploy.command.backup;

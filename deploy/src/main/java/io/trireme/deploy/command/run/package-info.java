@@ -1,0 +1,2 @@
+/** The commands that run a component in the foreground. */
+package io.trireme.deploy.command.run;

@@ -1,0 +1,2 @@
+/** The commands that set up machines. */
+package io.trireme.deploy.command.setup;
