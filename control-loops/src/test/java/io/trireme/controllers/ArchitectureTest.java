@@ -21,7 +21,7 @@ class ArchitectureTest {
                     + "|ReplicaSets|ReplicaBounds|ServiceEndpoints|DeletionRanking"
                     + "|PodTemplateHash|PodTemplates|Counts|Owners|ServedResource"
                     + "|TemplateData|Versions|PodIdentity|ClaimTemplates"
-                    + "|PodWork|Timeline|ReadyTimes|DaemonPods"
+                    + "|PodWork|ReconcileTime|ReadyTimes|DaemonPods"
                     + "|JobPods|PodFailure|PodBackoff|Verdict|DueStart|ScheduledJobs"
                     + "|Services|ServicePods|TriggerTime|SliceContent|SliceTemplate|SliceChanges"
                     + "|Subsets|Capacity|SlicePacking|TrafficHints|Zone\\w*|AddressPool"

@@ -22,8 +22,8 @@ import io.trireme.store.ratis.SurvivingMember;
 import io.trireme.store.ratis.files.DamagedData;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
-import io.trireme.store.ratis.files.Recoveries;
 import io.trireme.store.ratis.files.RepairRecord;
+import io.trireme.store.ratis.files.ReplacedClusterIds;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -209,7 +209,7 @@ final class RecoverIT {
                         RepairRecord.Stage.SETTING_ASIDE, Instant.EPOCH, member, 0, List.of());
         new DamagedData(DataFolder.existing(config().dataDir()), repair).setAside();
 
-        assertEquals(replaced, Recoveries.read(config().dataDir()));
+        assertEquals(replaced, ReplacedClusterIds.read(config().dataDir()));
     }
 
     @Test

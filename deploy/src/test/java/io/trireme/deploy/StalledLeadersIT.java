@@ -14,8 +14,8 @@ import io.trireme.client.tls.TlsContexts;
 import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.operations.address.Membership;
 import io.trireme.operations.status.ClusterStatus;
-import io.trireme.operations.status.Diagnosis;
 import io.trireme.operations.status.StatusReader;
+import io.trireme.operations.status.StatusSummary;
 import io.trireme.operations.status.StatusTable;
 
 import org.awaitility.core.ConditionFactory;
@@ -103,7 +103,7 @@ final class StalledLeadersIT {
             send(api, "PATCH", SETS + "/web", "{\"spec\":{\"replicas\":2}}");
             eventually()
                     .until(
-                            () -> Diagnosis.of(status.readWithAvailability()).problemText(),
+                            () -> StatusSummary.of(status.readWithAvailability()).problemText(),
                             text ->
                                     text.lines()
                                             .allMatch(line ->
@@ -120,7 +120,7 @@ final class StalledLeadersIT {
                         "scheduler on .* is stalled: .* cannot .*")) {
             assertTrue(table.lines().anyMatch(line -> line.matches(expected)), table);
         }
-        assertFalse(Diagnosis.of(status).isHealthy());
+        assertFalse(StatusSummary.of(status).isHealthy());
     }
 
     /** The first handshake with a starting server can exceed the connect timeout. */

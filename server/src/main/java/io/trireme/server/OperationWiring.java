@@ -6,7 +6,7 @@ import io.trireme.apiserver.registry.ResourceApi;
 import io.trireme.client.ApiClient;
 import io.trireme.config.RunningBuild;
 import io.trireme.config.ServerConfig;
-import io.trireme.config.pki.KeyArchive;
+import io.trireme.config.pki.OffSiteKeyUpload;
 import io.trireme.config.report.Problem;
 import io.trireme.config.report.ServerReports;
 import io.trireme.config.report.StatusSource;
@@ -67,7 +67,7 @@ final class OperationWiring implements StatusSource {
             ClusterMonitor monitor,
             CertificateRotation certificates,
             ScheduledBackups backups,
-            KeyArchive archive,
+            OffSiteKeyUpload archive,
             Supplier<ApiClient> admin,
             InstantSource clock) {}
 

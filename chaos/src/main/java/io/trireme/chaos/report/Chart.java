@@ -4,7 +4,7 @@ import static io.trireme.chaos.report.Text.id;
 import static io.trireme.chaos.report.Text.label;
 import static io.trireme.chaos.report.Text.percent;
 
-import io.trireme.chaos.report.Timeline.Bucket;
+import io.trireme.chaos.report.SampleBuckets.Bucket;
 
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +29,7 @@ final class Chart {
 
     private final Markup svg;
     private final ScenarioResult scenario;
-    private final Timeline timeline;
+    private final SampleBuckets timeline;
     private final int firstFault;
 
     /** The ends of the latency axis, as powers of ten of a millisecond. */
@@ -40,7 +40,7 @@ final class Chart {
     Chart(Markup svg, ScenarioResult scenario, int firstFault) {
         this.svg = svg;
         this.scenario = scenario;
-        this.timeline = Timeline.of(scenario);
+        this.timeline = SampleBuckets.of(scenario);
         this.firstFault = firstFault;
         List<Bucket> served =
                 timeline.buckets().stream().filter(bucket -> bucket.ok() > 0).toList();
@@ -122,7 +122,7 @@ final class Chart {
             gridLine(y(power), text);
         }
         long seconds = timeline.length().toSeconds();
-        long step = Timeline.roundUp(Math.ceilDiv(seconds, TICKS_MAX));
+        long step = SampleBuckets.roundUp(Math.ceilDiv(seconds, TICKS_MAX));
         for (long second = 0; second <= seconds; second += step) {
             svg.leaf(
                     "text",
@@ -186,7 +186,7 @@ final class Chart {
             all.merge(bucket.start(), bucket.failed() + bucket.unknown(), Integer::sum);
             unknown.merge(bucket.start(), bucket.unknown(), Integer::sum);
         }
-        long top = Timeline.roundUp(all.values().stream().reduce(1, Math::max));
+        long top = SampleBuckets.roundUp(all.values().stream().reduce(1, Math::max));
         gridLine(ERRORS_TOP, Text.count(top));
         gridLine(ERRORS_BOTTOM, "0");
         svg.leaf(

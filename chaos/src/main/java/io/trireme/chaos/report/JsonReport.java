@@ -60,7 +60,7 @@ final class JsonReport {
                             .put("summary", clean(check.summary()));
             texts(entry.putArray("findings"), check.findings());
         }
-        timeline(json.putObject("timeline"), Timeline.of(scenario));
+        timeline(json.putObject("timeline"), SampleBuckets.of(scenario));
     }
 
     private static void fault(ObjectNode json, FaultResult fault) {
@@ -82,9 +82,9 @@ final class JsonReport {
         }
     }
 
-    private static void timeline(ObjectNode json, Timeline timeline) {
+    private static void timeline(ObjectNode json, SampleBuckets timeline) {
         ArrayNode buckets = json.put("stepSeconds", seconds(timeline.step())).putArray("buckets");
-        for (Timeline.Bucket bucket : timeline.buckets()) {
+        for (SampleBuckets.Bucket bucket : timeline.buckets()) {
             buckets.addObject()
                     .put("of", id(bucket.of()))
                     .put("startSeconds", seconds(bucket.start()))

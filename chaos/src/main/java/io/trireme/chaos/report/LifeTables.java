@@ -65,7 +65,7 @@ record LifeTables(Markup html, LifeSummary life) {
      * @param firstNumber the number that the chart gives to the round's first step
      */
     void writeSteps(ScenarioResult round, int firstNumber) {
-        double length = Text.seconds(Timeline.of(round).length());
+        double length = Text.seconds(SampleBuckets.of(round).length());
         html.element(
                 "div",
                 () -> {

@@ -33,7 +33,7 @@ import io.trireme.controllers.workload.ClaimPlan;
 import io.trireme.controllers.workload.Claims;
 import io.trireme.controllers.workload.Counts;
 import io.trireme.controllers.workload.ReadyTimes;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -138,7 +138,7 @@ public final class DaemonSetLoop {
         if (!caughtUp && !earlier.shown(set, set.getSpec().getSelector(), owned)) {
             return Optional.of(OwnerWrites.CACHE_WAIT);
         }
-        Timeline time = timelines.begin(ObjectKey.of(set));
+        ReconcileTime time = timelines.begin(ObjectKey.of(set));
         Instant now = time.wall();
         List<Pod> timed = ReadyTimes.corrected(owned, set.getSpec().getMinReadySeconds(), time);
         var state = new DaemonSetState(set, hash(versions.present()), nodes.list(), timed);

@@ -11,7 +11,7 @@ import io.trireme.controllers.deployment.DeploymentAction.DeleteReplicaSet;
 import io.trireme.controllers.deployment.DeploymentAction.UpdateStatus;
 import io.trireme.controllers.workload.Counts;
 import io.trireme.controllers.workload.PodTemplateHash;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -41,7 +41,10 @@ record DeploymentPlan(List<DeploymentAction> actions, Optional<Duration> lookAga
      *     Recreate asks
      */
     static DeploymentPlan of(
-            Deployment deployment, List<ReplicaSet> owned, boolean oldPodsRemain, Timeline time) {
+            Deployment deployment,
+            List<ReplicaSet> owned,
+            boolean oldPodsRemain,
+            ReconcileTime time) {
         var state = new DeploymentState(deployment, owned);
         if (deployment.getMetadata().getDeletionTimestamp() != null) {
             return finish(state, StatusPlan.counts(state, time.wall()), time);
@@ -108,7 +111,7 @@ record DeploymentPlan(List<DeploymentAction> actions, Optional<Duration> lookAga
                 .build();
     }
 
-    private static DeploymentPlan rollingUpdate(DeploymentState state, Timeline time) {
+    private static DeploymentPlan rollingUpdate(DeploymentState state, ReconcileTime time) {
         if (createIfMissing(state, time.wall())) {
             return new DeploymentPlan(state.actions(), Optional.empty());
         }
@@ -126,7 +129,7 @@ record DeploymentPlan(List<DeploymentAction> actions, Optional<Duration> lookAga
     }
 
     private static DeploymentPlan recreate(
-            DeploymentState state, boolean oldPodsRemain, Timeline time) {
+            DeploymentState state, boolean oldPodsRemain, ReconcileTime time) {
         alignNewSet(state);
         boolean scaledDown = false;
         for (ReplicaSet set : state.activeOld()) {
@@ -279,7 +282,7 @@ record DeploymentPlan(List<DeploymentAction> actions, Optional<Duration> lookAga
     }
 
     private static DeploymentPlan finish(
-            DeploymentState state, DeploymentStatus status, Timeline time) {
+            DeploymentState state, DeploymentStatus status, ReconcileTime time) {
         if (!Objects.equals(status, StatusPlan.current(state.deployment()))) {
             state.add(new UpdateStatus(status));
         }

@@ -11,7 +11,7 @@ import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetCondition;
 import io.trireme.api.pod.Timestamps;
 import io.trireme.controllers.workload.Counts;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -79,7 +79,7 @@ final class StatusPlan {
     }
 
     /** Counts, availability and the progress of a rollout. */
-    static DeploymentStatus rollout(DeploymentState state, Timeline time) {
+    static DeploymentStatus rollout(DeploymentState state, ReconcileTime time) {
         Deployment deployment = state.deployment();
         DeploymentStatus status = counts(state, time.wall());
         if (!hasDeadline(deployment)) {
@@ -116,7 +116,7 @@ final class StatusPlan {
      * deadline passes.
      */
     static Optional<Duration> deadlineCheck(
-            Deployment deployment, DeploymentStatus status, Timeline time) {
+            Deployment deployment, DeploymentStatus status, ReconcileTime time) {
         Optional<DeploymentCondition> progress = Conditions.find(status, Conditions.PROGRESSING);
         if (!hasDeadline(deployment)
                 || progress.isEmpty()
@@ -129,7 +129,8 @@ final class StatusPlan {
         return Optional.of((left.isNegative() ? Duration.ZERO : left).plus(Duration.ofSeconds(1)));
     }
 
-    private static void setProgress(DeploymentState state, DeploymentStatus status, Timeline time) {
+    private static void setProgress(
+            DeploymentState state, DeploymentStatus status, ReconcileTime time) {
         Instant now = time.wall();
         Deployment deployment = state.deployment();
         String subject =
@@ -176,7 +177,8 @@ final class StatusPlan {
                 || orZero(after.getAvailableReplicas()) > orZero(before.getAvailableReplicas());
     }
 
-    private static boolean timedOut(Deployment deployment, DeploymentStatus status, Timeline time) {
+    private static boolean timedOut(
+            Deployment deployment, DeploymentStatus status, ReconcileTime time) {
         Optional<DeploymentCondition> progress = Conditions.find(status, Conditions.PROGRESSING);
         if (progress.isEmpty() || progress.get().getReason().equals(Conditions.NEW_SET_AVAILABLE)) {
             return false;
@@ -186,7 +188,7 @@ final class StatusPlan {
     }
 
     private static Duration untilDeadline(
-            Deployment deployment, DeploymentCondition progress, Timeline time) {
+            Deployment deployment, DeploymentCondition progress, ReconcileTime time) {
         return time.remaining(
                 Timestamps.parse(progress.getLastUpdateTime()).orElse(Instant.EPOCH),
                 Duration.ofSeconds(deployment.getSpec().getProgressDeadlineSeconds()));

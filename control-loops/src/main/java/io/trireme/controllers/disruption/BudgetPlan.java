@@ -12,7 +12,7 @@ import io.trireme.api.pod.PodStates;
 import io.trireme.api.pod.Timestamps;
 import io.trireme.controllers.workload.ConditionFields;
 import io.trireme.controllers.workload.Counts;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -53,7 +53,8 @@ record BudgetPlan(
      *
      * @param scale replicas that the pods' owners want; not read unless {@link #needsScale}
      */
-    static BudgetPlan of(PodDisruptionBudget budget, List<Pod> pods, int scale, Timeline time) {
+    static BudgetPlan of(
+            PodDisruptionBudget budget, List<Pod> pods, int scale, ReconcileTime time) {
         Instant now = time.now();
         Goal goal = goal(budget.getSpec(), pods.size(), scale);
         var announced = new TreeMap<String, String>();

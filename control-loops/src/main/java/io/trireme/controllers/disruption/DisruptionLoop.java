@@ -28,8 +28,8 @@ import io.trireme.controllers.loop.OwnerWrites;
 import io.trireme.controllers.loop.QueueLoop;
 import io.trireme.controllers.loop.Timelines;
 import io.trireme.controllers.scale.Scales;
+import io.trireme.controllers.workload.ReconcileTime;
 import io.trireme.controllers.workload.SelectorText;
-import io.trireme.controllers.workload.Timeline;
 
 import java.time.Duration;
 import java.util.List;
@@ -247,7 +247,7 @@ public final class DisruptionLoop {
                                             GoText.quoted(key.name()),
                                             GoText.quoted(first)));
         }
-        Timeline time = timelines.begin(new Key.Disrupted(key));
+        ReconcileTime time = timelines.begin(new Key.Disrupted(key));
         Optional<Duration> left =
                 StaleCondition.since(pod)
                         .map(since -> time.remaining(since, StaleCondition.AGE_MAX));

@@ -30,7 +30,7 @@ import io.trireme.controllers.loop.OwnerWrites;
 import io.trireme.controllers.loop.QueueLoop;
 import io.trireme.controllers.loop.Timelines;
 import io.trireme.controllers.scale.Scales;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -126,7 +126,7 @@ public final class HorizontalPodAutoscalerLoop {
             return Optional.of(MetadataCaches.CATALOG_WAIT);
         }
         HorizontalPodAutoscaler autoscaler = cached.get();
-        Timeline time = timelines.begin(key);
+        ReconcileTime time = timelines.begin(key);
         var status = new StatusDraft(autoscaler, time.wall());
         Optional<Target> target = findTarget(key, autoscaler, status);
         if (target.isPresent()) {

@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.autoscaling.v1.Scale;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscaler;
 import io.trireme.api.pod.PodStates;
 import io.trireme.controllers.workload.Counts;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import java.time.Instant;
 import java.util.List;
@@ -21,7 +21,7 @@ record Observation(
         Scale scale,
         List<Pod> pods,
         AutoscalerConfig config,
-        Timeline time) {
+        ReconcileTime time) {
     Observation withPods(List<Pod> selected) {
         return new Observation(autoscaler, scale, selected, config, time);
     }

@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.api.kinds.job.IndexSet;
 import io.trireme.controllers.workload.DeletionRanking;
 import io.trireme.controllers.workload.LazyList;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ record JobPlan(
     /**
      * @param backoff what the Job's failed pods ask for, unless each index has its own
      */
-    static JobPlan of(JobState state, PodBackoff backoff, Timeline time) {
+    static JobPlan of(JobState state, PodBackoff backoff, ReconcileTime time) {
         Optional<Verdict> verdict = Verdict.of(state, time);
         if (verdict.isPresent()) {
             boolean announced = Verdict.announced(state.status()).isPresent();
@@ -98,7 +98,7 @@ record JobPlan(
         return state.succeeded() >= state.completions().orElse(1);
     }
 
-    private static JobPlan pods(JobState state, PodBackoff backoff, Timeline time) {
+    private static JobPlan pods(JobState state, PodBackoff backoff, ReconcileTime time) {
         int wanted = wanted(state);
         List<Pod> surplus = surplus(state, wanted, time);
         if (!surplus.isEmpty()) {
@@ -128,7 +128,7 @@ record JobPlan(
     }
 
     /** Pods without a valid index and all but one of each index are too many in any case. */
-    private static List<Pod> surplus(JobState state, int wanted, Timeline time) {
+    private static List<Pod> surplus(JobState state, int wanted, ReconcileTime time) {
         List<Pod> surplus = new ArrayList<>();
         List<Pod> rest = state.active();
         if (state.indexed()) {
@@ -152,7 +152,7 @@ record JobPlan(
     }
 
     /** Those of running pods that are given up first. */
-    private static List<Pod> first(List<Pod> pods, int count, Timeline time) {
+    private static List<Pod> first(List<Pod> pods, int count, ReconcileTime time) {
         return count <= 0 ? List.of() : DeletionRanking.choose(pods, List.of(), count, time.wall());
     }
 
@@ -163,7 +163,8 @@ record JobPlan(
         private static final Creation NOTHING = new Creation(List.of(), Optional.empty());
     }
 
-    private static Creation create(JobState state, int count, PodBackoff backoff, Timeline time) {
+    private static Creation create(
+            JobState state, int count, PodBackoff backoff, ReconcileTime time) {
         if (state.limitsPerIndex()) {
             return replace(state, count, time);
         }
@@ -193,7 +194,7 @@ record JobPlan(
     }
 
     /** Pods for indexes with a back-off of their own: those that wait don't hold up the others. */
-    private static Creation replace(JobState state, int count, Timeline time) {
+    private static Creation replace(JobState state, int count, ReconcileTime time) {
         Map<Integer, Pod> failed = state.toReplace();
         List<Integer> due = new ArrayList<>();
         Optional<Duration> next = Optional.empty();

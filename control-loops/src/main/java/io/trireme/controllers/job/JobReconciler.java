@@ -19,8 +19,8 @@ import io.trireme.controllers.loop.Timelines;
 import io.trireme.controllers.workload.ClaimPlan;
 import io.trireme.controllers.workload.Claims;
 import io.trireme.controllers.workload.Owners;
+import io.trireme.controllers.workload.ReconcileTime;
 import io.trireme.controllers.workload.SlowStart;
-import io.trireme.controllers.workload.Timeline;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -121,7 +121,7 @@ final class JobReconciler {
     private Optional<Duration> sync(ObjectKey key, Job job, KnownJob knowledge)
             throws InterruptedException {
         List<Pod> owned = knowledge.see(claim(job));
-        Timeline time = timelines.begin(key);
+        ReconcileTime time = timelines.begin(key);
         Instant now = time.wall();
         var state = new JobState(job, owned, knowledge.released());
         JobPlan plan = JobPlan.of(state, knowledge.backoff(state, time), time);

@@ -3,7 +3,7 @@ package io.trireme.controllers.job;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.api.pod.PodStates;
 import io.trireme.client.ObjectList;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import java.util.HashSet;
 import java.util.List;
@@ -87,7 +87,7 @@ final class KnownJob {
     }
 
     /** How long failed pods keep new ones waiting, those that were counted long ago included. */
-    PodBackoff backoff(JobState state, Timeline time) {
+    PodBackoff backoff(JobState state, ReconcileTime time) {
         List<Pod> news =
                 state.pods().stream()
                         // What was deleted as surplus did not fail.

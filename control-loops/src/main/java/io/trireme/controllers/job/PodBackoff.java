@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.api.pod.PodStates;
 import io.trireme.api.pod.Timestamps;
 import io.trireme.controllers.workload.Counts;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -40,7 +40,7 @@ record PodBackoff(SortedMap<String, Instant> failures, Instant lastSuccess) {
     }
 
     /** With what these pods show, which may be known already. */
-    PodBackoff with(List<Pod> succeeded, List<Pod> failed, Timeline time) {
+    PodBackoff with(List<Pod> succeeded, List<Pod> failed, ReconcileTime time) {
         Instant success =
                 succeeded.stream()
                         .map(PodBackoff::endedAt)
@@ -67,7 +67,7 @@ record PodBackoff(SortedMap<String, Instant> failures, Instant lastSuccess) {
     }
 
     /** How much longer an index waits whose last pod failed; each index has its own back-off. */
-    static Duration remaining(Pod lastFailed, Timeline time) {
+    static Duration remaining(Pod lastFailed, ReconcileTime time) {
         return remaining(
                 JobPods.allFailures(lastFailed) + 1, time.steady(endedAt(lastFailed)), time.now());
     }

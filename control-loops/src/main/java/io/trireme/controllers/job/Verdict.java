@@ -9,7 +9,7 @@ import io.trireme.api.kinds.job.IndexSet;
 import io.trireme.api.pod.PodStates;
 import io.trireme.api.pod.Timestamps;
 import io.trireme.controllers.workload.JobStates;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -44,7 +44,7 @@ record Verdict(boolean success, String reason, String message) {
      * Why the Job has to end whatever its pods do; the first reason counts. {@link #COMPLETED} is
      * not among them, since it waits for them.
      */
-    static Optional<Verdict> of(JobState state, Timeline time) {
+    static Optional<Verdict> of(JobState state, ReconcileTime time) {
         return announced(state.status())
                 .or(() -> failedByPod(state))
                 .or(() -> tooManyFailures(state))
@@ -107,7 +107,7 @@ record Verdict(boolean success, String reason, String message) {
                 .filter(status -> status.getRestartCount() != null);
     }
 
-    private static Optional<Verdict> tooLate(JobState state, Timeline time) {
+    private static Optional<Verdict> tooLate(JobState state, ReconcileTime time) {
         return untilDeadline(state, time)
                 .filter(left -> !left.isPositive())
                 .map(_ ->
@@ -117,7 +117,7 @@ record Verdict(boolean success, String reason, String message) {
     }
 
     /** How long the Job may still be active; empty without a deadline. A suspended one rests. */
-    static Optional<Duration> untilDeadline(JobState state, Timeline time) {
+    static Optional<Duration> untilDeadline(JobState state, ReconcileTime time) {
         Long seconds = state.job().getSpec().getActiveDeadlineSeconds();
         if (seconds == null || state.suspended()) {
             return Optional.empty();

@@ -1,7 +1,7 @@
 package io.trireme.controllers.loop;
 
 import io.trireme.api.cache.LruMaps;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -31,14 +31,14 @@ public final class Timelines<K> {
     }
 
     /** The timeline for one reconcile. */
-    public Timeline begin(K key) {
+    public ReconcileTime begin(K key) {
         Instant wall = term.clock().instant();
         Instant now = term.steady().instant();
         Duration offset = Duration.between(wall, now);
         Duration shift = offset.abs().compareTo(TOLERANCE) < 0 ? Duration.ZERO : offset;
         Map<Instant, Instant> before = known.getOrDefault(key, Map.of());
         Map<Instant, Instant> used = new HashMap<>();
-        return new Timeline(
+        return new ReconcileTime(
                 wall,
                 now,
                 stored -> {

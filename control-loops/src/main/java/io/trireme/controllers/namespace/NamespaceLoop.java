@@ -20,7 +20,7 @@ import io.trireme.controllers.loop.QueueLoop;
 import io.trireme.controllers.loop.TerminatingNamespaces;
 import io.trireme.controllers.loop.Timelines;
 import io.trireme.controllers.workload.Finalizers;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -158,7 +158,7 @@ public final class NamespaceLoop {
             removeIfFinalized(namespace);
             return Optional.empty();
         }
-        Timeline time = timelines.begin(name);
+        ReconcileTime time = timelines.begin(name);
         Instant began = time.now();
         Instant deletedAt =
                 time.steady(

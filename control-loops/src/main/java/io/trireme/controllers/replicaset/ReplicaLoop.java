@@ -27,8 +27,8 @@ import io.trireme.controllers.workload.Claims;
 import io.trireme.controllers.workload.Owners;
 import io.trireme.controllers.workload.PodTemplates;
 import io.trireme.controllers.workload.ReadyTimes;
+import io.trireme.controllers.workload.ReconcileTime;
 import io.trireme.controllers.workload.SlowStart;
-import io.trireme.controllers.workload.Timeline;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -132,7 +132,7 @@ public final class ReplicaLoop<T extends HasMetadata> {
     private Optional<Duration> advance(ObjectKey key, T owner, boolean caughtUp)
             throws InterruptedException {
         ReplicaSet set = known.kind().view().apply(owner);
-        Timeline time = timelines.begin(key);
+        ReconcileTime time = timelines.begin(key);
         List<Pod> owned =
                 ReadyTimes.corrected(claim(owner), set.getSpec().getMinReadySeconds(), time);
         Instant now = time.wall();

@@ -22,7 +22,7 @@ import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.QueueLoop;
 import io.trireme.controllers.loop.Timelines;
 import io.trireme.controllers.workload.PodDisruption;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import tools.jackson.databind.JsonNode;
 
@@ -91,7 +91,7 @@ public final class DeviceTaintEvictionLoop {
     private Optional<Duration> reconcile(
             ObjectKey key, LeaderTerm term, Timelines<ObjectKey> timelines)
             throws InterruptedException {
-        Timeline time = timelines.begin(key);
+        ReconcileTime time = timelines.begin(key);
         Optional<ResourceClaim> claim = claims.find(key);
         Optional<Instant> due = claim.flatMap(one -> findEvictionTime(one, time));
         if (due.isEmpty()) {
@@ -114,7 +114,7 @@ public final class DeviceTaintEvictionLoop {
     }
 
     /** A toleration's seconds count from the taint or the allocation, whichever is later. */
-    private Optional<Instant> findEvictionTime(ResourceClaim claim, Timeline time) {
+    private Optional<Instant> findEvictionTime(ResourceClaim claim, ReconcileTime time) {
         String since =
                 claim.allocation()
                         .path("allocationTimestamp")

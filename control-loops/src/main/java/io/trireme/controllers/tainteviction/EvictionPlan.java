@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.Toleration;
 import io.trireme.api.pod.Timestamps;
 import io.trireme.api.pod.Tolerations;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import java.time.Instant;
 import java.util.List;
@@ -26,7 +26,7 @@ sealed interface EvictionPlan {
      *
      * @param seen when the taints were first seen with this pod, for taints that carry no time
      */
-    static EvictionPlan of(Pod pod, List<Taint> taints, Instant seen, Timeline time) {
+    static EvictionPlan of(Pod pod, List<Taint> taints, Instant seen, ReconcileTime time) {
         return of(
                 Tolerations.of(pod), pod.getMetadata().getCreationTimestamp(), taints, seen, time);
     }
@@ -35,7 +35,11 @@ sealed interface EvictionPlan {
      * @param start the timestamp before which no toleration's seconds count
      */
     static EvictionPlan of(
-            List<Toleration> all, String start, List<Taint> taints, Instant seen, Timeline time) {
+            List<Toleration> all,
+            String start,
+            List<Taint> taints,
+            Instant seen,
+            ReconcileTime time) {
         Optional<Instant> earliest = Optional.empty();
         for (Taint taint : taints) {
             if (!"NoExecute".equals(taint.getEffect())) {

@@ -18,7 +18,7 @@ import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.QueueLoop;
 import io.trireme.controllers.loop.Timelines;
 import io.trireme.controllers.workload.PodDisruption;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -108,7 +108,7 @@ public final class TaintEvictionLoop {
             forget(key);
             return Optional.empty();
         }
-        Timeline time = timelines.begin(key);
+        ReconcileTime time = timelines.begin(key);
         Instant now = time.now();
         Leaving known = leaving.get(key);
         Instant seen = known != null && known.uid().equals(uid) ? known.since() : now;

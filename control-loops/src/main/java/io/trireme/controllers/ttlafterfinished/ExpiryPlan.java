@@ -3,7 +3,7 @@ package io.trireme.controllers.ttlafterfinished;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.trireme.api.pod.Timestamps;
 import io.trireme.controllers.workload.JobStates;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -16,7 +16,7 @@ final class ExpiryPlan {
      * How long a Job stays yet; not positive once it has to go. Empty for one that stays for ever,
      * has not ended, or is being deleted.
      */
-    static Optional<Duration> remaining(Job job, Timeline time) {
+    static Optional<Duration> remaining(Job job, ReconcileTime time) {
         Integer ttl = job.getSpec().getTtlSecondsAfterFinished();
         if (ttl == null || job.getMetadata().getDeletionTimestamp() != null) {
             return Optional.empty();

@@ -17,13 +17,13 @@ public final class ReadyTimes {
      * The pods, each ready since the time that gives its true age on the present wall clock. They
      * are for planning; their status must not be written.
      */
-    public static List<Pod> corrected(List<Pod> pods, Integer minReadySeconds, Timeline time) {
+    public static List<Pod> corrected(List<Pod> pods, Integer minReadySeconds, ReconcileTime time) {
         return Counts.orZero(minReadySeconds) == 0
                 ? pods
                 : pods.stream().map(pod -> corrected(pod, time)).toList();
     }
 
-    private static Pod corrected(Pod pod, Timeline time) {
+    private static Pod corrected(Pod pod, ReconcileTime time) {
         Optional<Instant> stored = PodStates.readySince(pod);
         if (stored.isEmpty()) {
             return pod;

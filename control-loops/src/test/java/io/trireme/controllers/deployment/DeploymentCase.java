@@ -11,7 +11,7 @@ import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import io.trireme.controllers.Words;
 import io.trireme.controllers.deployment.DeploymentAction.UpdateStatus;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import java.time.Instant;
 import java.util.List;
@@ -44,7 +44,7 @@ record DeploymentCase(Deployment deployment, List<ReplicaSet> sets, boolean oldP
     }
 
     DeploymentPlan planAt(Instant now) {
-        return DeploymentPlan.of(deployment, sets, oldPodsRemain, Timeline.at(now));
+        return DeploymentPlan.of(deployment, sets, oldPodsRemain, ReconcileTime.at(now));
     }
 
     DeploymentCase withStatusWritten() {

@@ -13,7 +13,7 @@ import io.trireme.controllers.deployment.DeploymentAction.CreateReplicaSet;
 import io.trireme.controllers.deployment.DeploymentAction.DeleteReplicaSet;
 import io.trireme.controllers.deployment.DeploymentAction.UpdateReplicaSet;
 import io.trireme.controllers.deployment.DeploymentAction.UpdateStatus;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -81,7 +81,7 @@ class RolloutSimulationTest {
                     deployment.getStatus() != null
                             && StatusPlan.complete(deployment, deployment.getStatus());
             return done
-                    && DeploymentPlan.of(deployment, sets, false, Timeline.at(now))
+                    && DeploymentPlan.of(deployment, sets, false, ReconcileTime.at(now))
                             .actions()
                             .isEmpty();
         }
@@ -96,7 +96,7 @@ class RolloutSimulationTest {
             ReplicaBounds bounds = ReplicaBounds.of(deployment);
             boolean scaling = ScalingPlan.isScalingEvent(new DeploymentState(deployment, sets));
             for (DeploymentAction action :
-                    DeploymentPlan.of(deployment, sets, false, Timeline.at(now)).actions()) {
+                    DeploymentPlan.of(deployment, sets, false, ReconcileTime.at(now)).actions()) {
                 apply(action);
             }
             int wanted = ReplicaSets.sum(sets, ReplicaSets::wanted);

@@ -11,7 +11,7 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetStatus;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,7 +59,7 @@ class BudgetPlanTest {
             String status) {
         PodDisruptionBudget budget = budget(min, max);
 
-        BudgetPlan plan = BudgetPlan.of(budget, pods(ready, not), scale, Timeline.at(NOW));
+        BudgetPlan plan = BudgetPlan.of(budget, pods(ready, not), scale, ReconcileTime.at(NOW));
 
         PodDisruptionBudgetStatus after = plan.status();
         assertEquals(
@@ -88,7 +88,7 @@ class BudgetPlanTest {
     void announcedPodCountsAsGoneForTwoMinutes() {
         PodDisruptionBudget budget = announced("ready-0", NOW.minusSeconds(119));
 
-        BudgetPlan plan = BudgetPlan.of(budget, pods(3, 0), 0, Timeline.at(NOW));
+        BudgetPlan plan = BudgetPlan.of(budget, pods(3, 0), 0, ReconcileTime.at(NOW));
 
         assertEquals(2, plan.status().getCurrentHealthy());
         assertEquals(0, plan.status().getDisruptionsAllowed());
@@ -101,7 +101,7 @@ class BudgetPlanTest {
     void announcementThatNobodyFollowedIsDroppedAndReported() {
         PodDisruptionBudget budget = announced("ready-0", NOW.minusSeconds(120));
 
-        BudgetPlan plan = BudgetPlan.of(budget, pods(3, 0), 0, Timeline.at(NOW));
+        BudgetPlan plan = BudgetPlan.of(budget, pods(3, 0), 0, ReconcileTime.at(NOW));
 
         assertEquals(3, plan.status().getCurrentHealthy());
         assertEquals(Map.of(), plan.status().getDisruptedPods());
@@ -121,8 +121,9 @@ class BudgetPlanTest {
                         .endMetadata()
                         .build());
 
-        BudgetPlan going = BudgetPlan.of(announced("going", NOW), pods, 0, Timeline.at(NOW));
-        BudgetPlan gone = BudgetPlan.of(announced("gone", NOW), pods(2, 0), 0, Timeline.at(NOW));
+        BudgetPlan going = BudgetPlan.of(announced("going", NOW), pods, 0, ReconcileTime.at(NOW));
+        BudgetPlan gone =
+                BudgetPlan.of(announced("gone", NOW), pods(2, 0), 0, ReconcileTime.at(NOW));
 
         assertEquals(Map.of(), going.status().getDisruptedPods());
         assertEquals(2, going.status().getCurrentHealthy());
@@ -133,10 +134,10 @@ class BudgetPlanTest {
     @Test
     void conditionKeepsItsTimeWhileItsStatusStays() {
         PodDisruptionBudget budget = budget("2", null);
-        budget.setStatus(BudgetPlan.of(budget, pods(3, 0), 0, Timeline.at(NOW)).status());
+        budget.setStatus(BudgetPlan.of(budget, pods(3, 0), 0, ReconcileTime.at(NOW)).status());
 
-        var same = BudgetPlan.of(budget, pods(3, 0), 0, Timeline.at(NOW.plusSeconds(60)));
-        var other = BudgetPlan.of(budget, pods(2, 0), 0, Timeline.at(NOW.plusSeconds(60)));
+        var same = BudgetPlan.of(budget, pods(3, 0), 0, ReconcileTime.at(NOW.plusSeconds(60)));
+        var other = BudgetPlan.of(budget, pods(2, 0), 0, ReconcileTime.at(NOW.plusSeconds(60)));
 
         assertEquals(budget.getStatus(), same.status(), "nothing to write");
         assertEquals("2026-01-01T00:11:00Z", condition(other.status()).getLastTransitionTime());
@@ -145,7 +146,7 @@ class BudgetPlanTest {
     @Test
     void budgetThatCannotBeCountedAllowsNothingAndSaysWhy() {
         PodDisruptionBudget budget = budget("2", null);
-        budget.setStatus(BudgetPlan.of(budget, pods(3, 0), 0, Timeline.at(NOW)).status());
+        budget.setStatus(BudgetPlan.of(budget, pods(3, 0), 0, ReconcileTime.at(NOW)).status());
 
         PodDisruptionBudgetStatus failed = BudgetPlan.failed(budget, "no idea", NOW);
 

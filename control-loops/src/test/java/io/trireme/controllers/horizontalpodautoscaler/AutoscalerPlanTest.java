@@ -9,7 +9,7 @@ import io.trireme.api.selector.LabelSelector;
 import io.trireme.client.ObjectKey;
 import io.trireme.controllers.horizontalpodautoscaler.AutoscalerPlan.Rescale;
 import io.trireme.controllers.loop.Notice;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -123,7 +123,7 @@ class AutoscalerPlanTest {
     void stabilizationWindowIgnoresAStepOfTheWallClock() {
         var before = Seen.of(Seen.autoscaler(1, 10, "", METRIC), 5, "1/1");
         var time =
-                new Timeline(
+                new ReconcileTime(
                         NOW.plusSeconds(86_400), NOW.plusSeconds(60), UnaryOperator.identity());
         var seen =
                 new Observation(

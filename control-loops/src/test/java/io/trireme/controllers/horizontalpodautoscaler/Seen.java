@@ -10,7 +10,7 @@ import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscaler;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricSpec;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.controllers.horizontalpodautoscaler.Reading.Sample;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -63,7 +63,7 @@ final class Seen {
             selected.add(pod("p" + selected.size(), pod));
         }
         return new Observation(
-                autoscaler, scale, selected, AutoscalerConfig.DEFAULT, Timeline.at(NOW));
+                autoscaler, scale, selected, AutoscalerConfig.DEFAULT, ReconcileTime.at(NOW));
     }
 
     /** The values of the same pods, as a metrics API tells them. */

@@ -5,7 +5,7 @@ import static io.trireme.controllers.job.JobCases.NOW;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.fabric8.kubernetes.api.model.Pod;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -127,7 +127,7 @@ a pod that has not ended    | {'action':'FailJob','onPodConditions':[{'type':'Di
                 "'parallelism':2,'backoffLimit':0,'podFailurePolicy':{'rules':[" + rules + "]}";
         var state = new JobState(JobCases.job(spec, ""), JobCases.pods(pods), Set.of());
 
-        JobPlan plan = JobPlan.of(state, PodBackoff.NONE, Timeline.at(NOW));
+        JobPlan plan = JobPlan.of(state, PodBackoff.NONE, ReconcileTime.at(NOW));
 
         String message =
                 plan.verdict()
@@ -145,7 +145,7 @@ a pod that has not ended    | {'action':'FailJob','onPodConditions':[{'type':'Di
                         ? "'parallelism':1"
                         : "'completionMode':'Indexed','completions':1,'backoffLimitPerIndex':1";
         var state = new JobState(JobCases.job(spec, ""), JobCases.pods("0=fail@4"), Set.of());
-        var time = new Timeline(NOW.plusSeconds(step), NOW, UnaryOperator.identity());
+        var time = new ReconcileTime(NOW.plusSeconds(step), NOW, UnaryOperator.identity());
 
         assertEquals(
                 "again 6",
@@ -154,8 +154,8 @@ a pod that has not ended    | {'action':'FailJob','onPodConditions':[{'type':'Di
 
     private static void assertPlan(String spec, String status, String pods, String expected) {
         var state = new JobState(JobCases.job(spec, status), JobCases.pods(pods), Set.of());
-        PodBackoff backoff = new KnownJob("uid-job").backoff(state, Timeline.at(NOW));
-        assertEquals(expected, describe(JobPlan.of(state, backoff, Timeline.at(NOW))));
+        PodBackoff backoff = new KnownJob("uid-job").backoff(state, ReconcileTime.at(NOW));
+        assertEquals(expected, describe(JobPlan.of(state, backoff, ReconcileTime.at(NOW))));
     }
 
     private static String describe(JobPlan plan) {

@@ -11,7 +11,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.controllers.workload.JobStates;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -161,8 +161,8 @@ one that the Job ended for has not failed | 'completions':3,'parallelism':3,'bac
         JobPlan plan =
                 JobPlan.of(
                         state,
-                        new KnownJob("uid-job").backoff(state, Timeline.at(NOW)),
-                        Timeline.at(NOW));
+                        new KnownJob("uid-job").backoff(state, ReconcileTime.at(NOW)),
+                        ReconcileTime.at(NOW));
         return StatusPlan.of(state, plan, plan.create().size(), plan.delete(), NOW);
     }
 

@@ -11,7 +11,7 @@ import io.fabric8.kubernetes.api.model.TolerationBuilder;
 import io.trireme.controllers.Words;
 import io.trireme.controllers.tainteviction.EvictionPlan.Leave;
 import io.trireme.controllers.tainteviction.EvictionPlan.Stay;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
@@ -45,7 +45,7 @@ class EvictionPlanTest {
                         pod,
                         Words.each(taints).stream().map(EvictionPlanTest::taint).toList(),
                         SEEN,
-                        Timeline.at(SEEN));
+                        ReconcileTime.at(SEEN));
 
         assertEquals(
                 leaves == null ? new Stay() : new Leave(ADDED.plusSeconds(leaves)), plan, name);

@@ -3,7 +3,7 @@ package io.trireme.controllers.ttlafterfinished;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
-import io.trireme.controllers.workload.Timeline;
+import io.trireme.controllers.workload.ReconcileTime;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,6 +45,6 @@ class ExpiryPlanTest {
 
         assertEquals(
                 Optional.ofNullable(seconds).map(Duration::ofSeconds),
-                ExpiryPlan.remaining(job, Timeline.at(NOW)));
+                ExpiryPlan.remaining(job, ReconcileTime.at(NOW)));
     }
 }

@@ -64,7 +64,7 @@ public final class Encryption implements StatusSource, AutoCloseable {
 
     /** Whether every member has reported that it has a key in its {@code encryption.key}. */
     public static boolean isOnAllServers(Store store, String clusterId, String keyId) {
-        return Agreement.read(store, clusterId, Consistency.SERIALIZABLE).lacking(keyId).isEmpty();
+        return CommonKeys.read(store, clusterId, Consistency.SERIALIZABLE).lacking(keyId).isEmpty();
     }
 
     /** The store for everything that reads or writes objects. */
@@ -150,7 +150,7 @@ public final class Encryption implements StatusSource, AutoCloseable {
 
     void addKey(EncryptionKey key) throws IOException {
         keys.add(key);
-        Agreement agreement = rotation.agreement(Consistency.LINEARIZABLE);
+        CommonKeys agreement = rotation.agreement(Consistency.LINEARIZABLE);
         if (rotation.isAllowed()) {
             var _ = rotation.publish(agreement);
         }

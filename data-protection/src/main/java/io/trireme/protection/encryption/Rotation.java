@@ -71,7 +71,7 @@ final class Rotation {
         if (!isAllowed()) {
             return false;
         }
-        Agreement agreement = agreement(Consistency.SERIALIZABLE);
+        CommonKeys agreement = agreement(Consistency.SERIALIZABLE);
         if (publish(agreement)) {
             return true;
         }
@@ -115,7 +115,7 @@ final class Rotation {
     /** Whether this server has nothing to do, also if it becomes the leader. */
     boolean isSettled() {
         Keyring keyring = keys.codec().keyring();
-        Agreement agreement = agreement(Consistency.SERIALIZABLE);
+        CommonKeys agreement = agreement(Consistency.SERIALIZABLE);
         return keyring.exists()
                 && agreement.find(name).isPresent()
                 && agreement.rules().equals(Optional.of(keyring.rules()))
@@ -128,12 +128,12 @@ final class Rotation {
         return store.clusterVersion().isAtLeast(ClusterVersion.ENCRYPTION);
     }
 
-    Agreement agreement(Consistency consistency) {
-        return Agreement.read(store, clusterId, consistency);
+    CommonKeys agreement(Consistency consistency) {
+        return CommonKeys.read(store, clusterId, consistency);
     }
 
     /** Writes this server's record if it has changed; returns whether it had. */
-    boolean publish(Agreement agreement) {
+    boolean publish(CommonKeys agreement) {
         if (!agreement.members().containsKey(name)) {
             return false;
         }
@@ -153,12 +153,12 @@ final class Rotation {
         return true;
     }
 
-    private long erased(Agreement agreement) {
+    private long erased(CommonKeys agreement) {
         return Math.max(
                 erased, ownsRecord ? agreement.find(name).map(MemberKeys::erased).orElse(0L) : 0);
     }
 
-    private boolean lead(Codec codec, Agreement agreement) throws InterruptedException {
+    private boolean lead(Codec codec, CommonKeys agreement) throws InterruptedException {
         Keyring keyring = codec.keyring();
         Optional<Keyring> due = planAutomatic(keyring, agreement);
         if (due.isPresent()) {
@@ -182,7 +182,7 @@ final class Rotation {
     }
 
     /** The first keyring, changed rules, or a data key that has been used for long enough. */
-    private Optional<Keyring> planAutomatic(Keyring keyring, Agreement agreement) {
+    private Optional<Keyring> planAutomatic(Keyring keyring, CommonKeys agreement) {
         Optional<List<Rule>> rules = agreement.rules();
         boolean changed = rules.isPresent() && !rules.get().equals(keyring.rules());
         boolean unused =
@@ -202,7 +202,7 @@ final class Rotation {
     }
 
     /** The encryption key in use, or else the newest that all members have. */
-    private Optional<EncryptionKey> findKey(Keyring keyring, Agreement agreement) {
+    private Optional<EncryptionKey> findKey(Keyring keyring, CommonKeys agreement) {
         return keyring.wrappingKeys().stream()
                 .findFirst()
                 .flatMap(this::findOwn)
@@ -216,7 +216,7 @@ final class Rotation {
         return keys.keys().stream().filter(key -> key.id().equals(id)).findFirst();
     }
 
-    private Keyring next(Keyring keyring, Optional<EncryptionKey> key, Agreement agreement) {
+    private Keyring next(Keyring keyring, Optional<EncryptionKey> key, CommonKeys agreement) {
         List<Rule> rules = agreement.rules().orElse(keyring.rules());
         return keyring.next(
                 store.status().revision().value(),
@@ -236,7 +236,7 @@ final class Rotation {
             if (!isAllowed()) {
                 throw new RejectedException(SecretsStatus.VERSION_TOO_LOW);
             }
-            Agreement agreement = agreement(Consistency.LINEARIZABLE);
+            CommonKeys agreement = agreement(Consistency.LINEARIZABLE);
             Optional<EncryptionKey> key =
                     keyId.isPresent()
                             ? Optional.of(requireEverywhere(keyId.get(), agreement))
@@ -253,7 +253,7 @@ final class Rotation {
         throw new RejectedException("other rotations keep starting; try again");
     }
 
-    private EncryptionKey requireEverywhere(String id, Agreement agreement) {
+    private EncryptionKey requireEverywhere(String id, CommonKeys agreement) {
         List<String> lacking = agreement.lacking(id);
         if (!lacking.isEmpty()) {
             throw new RejectedException(

@@ -10,7 +10,7 @@ import io.trireme.apiserver.ApiRequest;
 import io.trireme.config.ConfigException;
 import io.trireme.config.admin.RejectedException;
 import io.trireme.config.pki.EncryptionKey;
-import io.trireme.config.pki.KeyArchive;
+import io.trireme.config.pki.OffSiteKeyUpload;
 import io.trireme.store.Consistency;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -23,7 +23,7 @@ import java.util.Optional;
 /**
  * The routes of {@code trireme secrets}, guarded by RBAC as non-resource paths. None returns a key.
  */
-public record SecretsRoutes(Encryption encryption, KeyArchive archive) {
+public record SecretsRoutes(Encryption encryption, OffSiteKeyUpload archive) {
     /** Below the timeout of the command's requests. */
     private static final Duration ARCHIVE_LIMIT = Duration.ofSeconds(20);
 
@@ -64,10 +64,10 @@ public record SecretsRoutes(Encryption encryption, KeyArchive archive) {
     }
 
     private long rotate(Optional<String> keyId, ApiRequest request) throws InterruptedException {
-        if (keyId.isPresent() && !request.query().flag(KeyArchive.ALLOW_UNARCHIVED)) {
+        if (keyId.isPresent() && !request.query().flag(OffSiteKeyUpload.ALLOW_UNARCHIVED)) {
             Optional<String> failure = archive.sealKeys(ARCHIVE_LIMIT);
             if (failure.isPresent()) {
-                throw new RejectedException(KeyArchive.rejection(failure.get()));
+                throw new RejectedException(OffSiteKeyUpload.rejection(failure.get()));
             }
         }
         return encryption.rotate(keyId);

@@ -51,7 +51,7 @@ public record SecretsStatus(
     }
 
     static SecretsStatus of(
-            Keyring keyring, Agreement agreement, int clusterVersion, long revision) {
+            Keyring keyring, CommonKeys agreement, int clusterVersion, long revision) {
         var servers = new ArrayList<Server>();
         agreement.members().forEach((name, own) -> servers.add(server(name, own, keyring)));
         String reason = reason(keyring, agreement, clusterVersion);
@@ -85,7 +85,7 @@ public record SecretsStatus(
         return new Server(name, own.map(MemberKeys::keys).orElse(List.of()), erased);
     }
 
-    private static String reason(Keyring keyring, Agreement agreement, int clusterVersion) {
+    private static String reason(Keyring keyring, CommonKeys agreement, int clusterVersion) {
         Optional<Rule> rule = Keyring.findSecretsRule(keyring.rules());
         if (rule.isPresent()) {
             return rule.get().provider().equals(Rule.IDENTITY)
@@ -106,7 +106,7 @@ public record SecretsStatus(
                 : "waiting for " + String.join(", ", agreement.silent());
     }
 
-    private static List<String> warnings(Keyring keyring, Agreement agreement, long revision) {
+    private static List<String> warnings(Keyring keyring, CommonKeys agreement, long revision) {
         var warnings = new ArrayList<String>();
         if (agreement.silent().isEmpty() && agreement.rules().isEmpty()) {
             warnings.add(

@@ -66,14 +66,14 @@ record ClusterSearch(
      * Returns a ready server, or nothing once all have proven that they are empty. Neither silence
      * nor a majority is enough, because the one missing machine may have the cluster's data.
      */
-    Optional<HostPort> awaitServerOrAllEmpty(EmptyServers empty)
+    Optional<HostPort> awaitServerOrAllEmpty(EmptyServerChallenge empty)
             throws IOException, InterruptedException {
         return await(
                 "a ready server, or for all servers to confirm that they are empty",
                 Optional.of(empty));
     }
 
-    private Optional<HostPort> await(String goal, Optional<EmptyServers> empty)
+    private Optional<HostPort> await(String goal, Optional<EmptyServerChallenge> empty)
             throws IOException, InterruptedException {
         Wait wait = Wait.upTo(timeout).every(PERIOD);
         var shown = new HashSet<String>();
@@ -110,7 +110,7 @@ record ClusterSearch(
     }
 
     private static Optional<String> findObstacle(
-            HostPort server, State state, Optional<EmptyServers> empty) {
+            HostPort server, State state, Optional<EmptyServerChallenge> empty) {
         return switch (state) {
             case Ready _, NotReady _ -> Optional.of(server + " is starting, or has no quorum");
             case OtherCa _ -> Optional.of(server + " has another CA");

@@ -10,8 +10,8 @@ import io.trireme.node.agent.AgentConfig.Part;
 import io.trireme.operations.address.Membership;
 import io.trireme.operations.check.CheckReport;
 import io.trireme.operations.check.ClusterCheck;
-import io.trireme.operations.status.Diagnosis;
 import io.trireme.operations.status.StatusReader;
+import io.trireme.operations.status.StatusSummary;
 
 import java.io.IOException;
 import java.util.List;
@@ -64,7 +64,7 @@ public final class MachineCheck {
 
     private void reportHealth(ServerConfig server) throws IOException, InterruptedException {
         try (var reader = StatusReader.of(discovery(server), StatusReader.TIMEOUT)) {
-            machine.result("\n" + Diagnosis.afterStart(reader).textAfterInstall());
+            machine.result("\n" + StatusSummary.afterStart(reader).textAfterInstall());
         }
     }
 

@@ -132,7 +132,9 @@ public record PreparedSecrets(
                 stored.setup());
     }
 
-    /** The text that was read, because {@link EmptyServers} of any release uses it as a key. */
+    /**
+     * The text that was read, because {@link EmptyServerChallenge} of any release uses it as a key.
+     */
     public String text() {
         ObjectNode stored =
                 JsonMapper.shared()

@@ -243,8 +243,8 @@ public record Unattended(Machine machine, MachineSpec spec, List<HostPort> serve
                 machine::report);
     }
 
-    private EmptyServers emptyServers(PreparedSecrets secrets) {
-        return new EmptyServers(secrets, servers, ServerSettings.RAFT_PORT);
+    private EmptyServerChallenge emptyServers(PreparedSecrets secrets) {
+        return new EmptyServerChallenge(secrets, servers, ServerSettings.RAFT_PORT);
     }
 
     private void joinThrough(HostPort through, PreparedSecrets secrets)

@@ -36,13 +36,13 @@ final class ClusterSearchTest {
             List.of(new HostPort("127.0.0.1", 6443), SECOND, THIRD);
     private static final State SILENT = new ClusterSearch.Unreachable("no API");
 
-    private EmptyServers empty;
+    private EmptyServerChallenge empty;
     private Closeable second;
 
     @BeforeEach
     void secondServerIsEmpty() throws IOException {
         try (var free = new ServerSocket(0)) {
-            empty = new EmptyServers(newSecrets(), ALL, free.getLocalPort());
+            empty = new EmptyServerChallenge(newSecrets(), ALL, free.getLocalPort());
         }
         second = empty.announce(SECOND.host());
     }
@@ -84,8 +84,8 @@ final class ClusterSearchTest {
     void proofWithOtherSecretsOrAnotherFirstServerDoesNotCount() throws Exception {
         for (var other :
                 List.of(
-                        new EmptyServers(newSecrets(), ALL, empty.port()),
-                        new EmptyServers(empty.secrets(), ALL.reversed(), empty.port()))) {
+                        new EmptyServerChallenge(newSecrets(), ALL, empty.port()),
+                        new EmptyServerChallenge(empty.secrets(), ALL.reversed(), empty.port()))) {
             try (var _ = other.announce(THIRD.host())) {
                 assertWaits(SILENT, "has another secrets file, or other --server-addresses");
             }

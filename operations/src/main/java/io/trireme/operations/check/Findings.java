@@ -33,7 +33,7 @@ final class Findings {
 
     synchronized void fail(Check check, String observed) {
         results.put(check, Result.failed);
-        failures.putIfAbsent(check, Diagnosis.of(check, oneLine(observed), network));
+        failures.putIfAbsent(check, FailureCauses.of(check, oneLine(observed), network));
     }
 
     void add(Check check, Optional<String> failure) {

@@ -13,7 +13,7 @@ import io.trireme.store.ratis.SurvivingMember;
 import io.trireme.store.ratis.files.DamagedData;
 import io.trireme.store.ratis.files.DataDisk;
 import io.trireme.store.ratis.files.DataFolder;
-import io.trireme.store.ratis.files.Recoveries;
+import io.trireme.store.ratis.files.ReplacedClusterIds;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,9 +75,9 @@ public record StoreReplacement(ServerConfig recovered) {
                     StoreSettings.of(recovered).withDataFolder(built()),
                     backup,
                     new Revision(summary.revision().value() + revisionGap));
-            var replaced = new ArrayList<>(Recoveries.read(recovered.dataDir()));
+            var replaced = new ArrayList<>(ReplacedClusterIds.read(recovered.dataDir()));
             replaced.add(summary.origin().clusterId());
-            Recoveries.record(DataFolder.existing(built()), replaced);
+            ReplacedClusterIds.record(DataFolder.existing(built()), replaced);
             Files.delete(backup);
             try (var files = Files.walk(work())) {
                 for (Path file : files.toList()) {

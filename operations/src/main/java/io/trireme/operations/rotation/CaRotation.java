@@ -15,7 +15,7 @@ import io.trireme.config.ConfigException;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.admin.RejectedException;
 import io.trireme.config.pki.CaBundle;
-import io.trireme.config.pki.KeyArchive;
+import io.trireme.config.pki.OffSiteKeyUpload;
 import io.trireme.config.report.Problem;
 import io.trireme.config.report.ServerReports;
 import io.trireme.config.report.StatusSource;
@@ -70,7 +70,7 @@ public final class CaRotation implements StatusSource, OperationKind, OperationL
             Store store,
             CertificateRotation certificates,
             ObjectReader objects,
-            KeyArchive archive,
+            OffSiteKeyUpload archive,
             Supplier<ApiClient> admin,
             InstantSource clock) {}
 

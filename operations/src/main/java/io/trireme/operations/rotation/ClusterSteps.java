@@ -1,7 +1,7 @@
 package io.trireme.operations.rotation;
 
 import io.trireme.api.text.TextFiles;
-import io.trireme.config.pki.KeyArchive;
+import io.trireme.config.pki.OffSiteKeyUpload;
 import io.trireme.config.wait.Wait;
 import io.trireme.operations.Attempt;
 import io.trireme.operations.TaskFailedException;
@@ -32,13 +32,13 @@ record ClusterSteps(CaRotation.Parts parts, RotationStore store) {
     /** Whether a rotation with these parameters waits for the off-site archive. */
     boolean archivesFirst(Map<String, String> parameters) {
         return parts.config().backups().archive().offSite().isPresent()
-                && !parameters.containsKey(KeyArchive.ALLOW_UNARCHIVED);
+                && !parameters.containsKey(OffSiteKeyUpload.ALLOW_UNARCHIVED);
     }
 
     void archive() throws TaskFailedException, InterruptedException {
         Optional<String> failure = parts.archive().sealKeys(ARCHIVE_LIMIT);
         if (failure.isPresent()) {
-            throw new TaskFailedException(KeyArchive.rejection(failure.get()));
+            throw new TaskFailedException(OffSiteKeyUpload.rejection(failure.get()));
         }
     }
 

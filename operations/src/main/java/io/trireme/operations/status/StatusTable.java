@@ -16,11 +16,11 @@ public final class StatusTable {
     private StatusTable() {}
 
     public static String of(ClusterStatus status, Instant now) {
-        return of(Diagnosis.of(status), "", now);
+        return of(StatusSummary.of(status), "", now);
     }
 
     /** The summary, the problems, any {@link RecoveryAdvice}, and the tables. */
-    public static String of(Diagnosis diagnosis, String advice, Instant now) {
+    public static String of(StatusSummary diagnosis, String advice, Instant now) {
         return Stream.of(
                         diagnosis.summary() + "\n",
                         diagnosis.problemText(),

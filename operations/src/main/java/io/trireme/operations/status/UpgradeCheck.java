@@ -21,7 +21,7 @@ public record UpgradeCheck(String server, List<String> problems, List<String> no
     public static UpgradeCheck of(String server, ClusterStatus status) {
         var facts = status.availability().facts().filter(one -> one.quorum().available());
         if (facts.isEmpty()) {
-            return new UpgradeCheck(server, List.of(Diagnosis.of(status).summary()), List.of());
+            return new UpgradeCheck(server, List.of(StatusSummary.of(status).summary()), List.of());
         }
         var member = facts.get().find(server);
         if (member.isEmpty()) {

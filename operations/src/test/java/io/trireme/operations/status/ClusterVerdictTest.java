@@ -32,7 +32,7 @@ final class ClusterVerdictTest {
         assertEquals(health, document.at("/verdict/health").asString());
         assertEquals(List.of(ids), served.ids());
 
-        var diagnosis = Diagnosis.of(served.status());
+        var diagnosis = StatusSummary.of(served.status());
         JsonNode shown = diagnosis.toJson(TestView.START, List.of());
         assertEquals(summary(), diagnosis.summary());
         assertEquals(document.path("problems"), shown.path("problems"));

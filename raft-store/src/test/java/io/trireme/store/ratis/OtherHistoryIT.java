@@ -30,7 +30,7 @@ import io.trireme.store.ratis.config.StoreUpkeep;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.Enrollment;
-import io.trireme.store.ratis.files.Recoveries;
+import io.trireme.store.ratis.files.ReplacedClusterIds;
 import io.trireme.store.ratis.membership.MemberAddresses;
 import io.trireme.store.ratis.membership.RemoteGroup;
 import io.trireme.store.ratis.membership.RepairSteps;
@@ -245,7 +245,7 @@ class OtherHistoryIT {
     }
 
     private static void recordRecovery(StoreConfig config, String replaced) throws IOException {
-        Recoveries.record(DataFolder.existing(config.dataFolder()), List.of(replaced));
+        ReplacedClusterIds.record(DataFolder.existing(config.dataFolder()), List.of(replaced));
     }
 
     private void stopThirdOnceItIsRecorded() {

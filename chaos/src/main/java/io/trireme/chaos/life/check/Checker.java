@@ -29,7 +29,7 @@ public final class Checker {
                     new Invariant(
                             "agreement",
                             "Ready servers have the same state, and no leader or fenced pod ran twice",
-                            Agreement::violations),
+                            SplitBrainChecks::violations),
                     new Invariant(
                             "restores",
                             "The bucket and the recovery keys restore what the status claims",

@@ -1,6 +1,6 @@
 package io.trireme.deploy.command.access;
 
-import io.trireme.config.pki.KeyArchive;
+import io.trireme.config.pki.OffSiteKeyUpload;
 
 import picocli.CommandLine.Option;
 
@@ -9,16 +9,16 @@ import java.util.Map;
 /** The option of every rotation that first archives its new keys. */
 final class UnarchivedOption {
     @Option(
-            names = "--" + KeyArchive.ALLOW_UNARCHIVED,
+            names = "--" + OffSiteKeyUpload.ALLOW_UNARCHIVED,
             description =
                     "use the new keys without waiting for the off-site archive, as when the bucket is down")
     private boolean allowed;
 
     Map<String, String> parameters() {
-        return allowed ? Map.of(KeyArchive.ALLOW_UNARCHIVED, "true") : Map.of();
+        return allowed ? Map.of(OffSiteKeyUpload.ALLOW_UNARCHIVED, "true") : Map.of();
     }
 
     String query() {
-        return allowed ? "?" + KeyArchive.ALLOW_UNARCHIVED + "=true" : "";
+        return allowed ? "?" + OffSiteKeyUpload.ALLOW_UNARCHIVED + "=true" : "";
     }
 }

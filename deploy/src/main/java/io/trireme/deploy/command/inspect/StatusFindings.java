@@ -8,8 +8,8 @@ import io.trireme.machine.install.InstalledServices;
 import io.trireme.machine.install.LocalProblems;
 import io.trireme.machine.install.MachineFiles;
 import io.trireme.operations.status.ClusterStatus;
-import io.trireme.operations.status.Diagnosis;
 import io.trireme.operations.status.RecoveryAdvice;
+import io.trireme.operations.status.StatusSummary;
 
 import java.io.IOException;
 import java.time.InstantSource;
@@ -23,7 +23,7 @@ import java.util.function.UnaryOperator;
  *
  * @param advice the steps to take if servers are lost for good
  */
-record StatusFindings(Diagnosis diagnosis, Optional<String> advice) {
+record StatusFindings(StatusSummary diagnosis, Optional<String> advice) {
     static StatusFindings ofLocal(ClusterStatus status, LocalCluster cluster) throws IOException {
         return new StatusFindings(
                 diagnose(status, LocalStatus.problems(cluster))
@@ -73,7 +73,7 @@ record StatusFindings(Diagnosis diagnosis, Optional<String> advice) {
                 advice);
     }
 
-    private static Diagnosis diagnose(ClusterStatus status, List<Problem> more) {
-        return Diagnosis.of(status).with(more);
+    private static StatusSummary diagnose(ClusterStatus status, List<Problem> more) {
+        return StatusSummary.of(status).with(more);
     }
 }

@@ -15,7 +15,7 @@ import io.trireme.machine.cluster.LocalStatus;
 import io.trireme.machine.cluster.NodeRuntime;
 import io.trireme.machine.localnodes.ContainerdCluster;
 import io.trireme.machine.localnodes.Prerequisites;
-import io.trireme.operations.status.Diagnosis;
+import io.trireme.operations.status.StatusSummary;
 import io.trireme.operations.status.StatusTable;
 
 import picocli.CommandLine.Command;
@@ -188,7 +188,7 @@ public final class UpCommand implements Callable<Integer> {
         var clock = InstantSource.system();
         var cluster = start(clock);
 
-        Diagnosis diagnosis;
+        StatusSummary diagnosis;
         try (var reader = LocalStatus.reader(cluster)) {
             var readiness = new ClusterReadiness(cluster, reader, limit, display::step);
             if (cluster.layout().hasRealNodes()) {
@@ -200,7 +200,8 @@ public final class UpCommand implements Callable<Integer> {
             readiness.await();
             double seconds = (System.nanoTime() - startNanos) / 1e9;
             out.printf("%nReady in %.1f s.%n%n", seconds);
-            diagnosis = Diagnosis.afterStart(reader).map(one -> LocalStatus.adapt(one, cluster));
+            diagnosis =
+                    StatusSummary.afterStart(reader).map(one -> LocalStatus.adapt(one, cluster));
             out.println(StatusTable.details(diagnosis.status(), clock.instant()));
         }
         out.println("Next:");

@@ -22,7 +22,7 @@ public final class DamagedData {
     private static final String PREFIX = "damaged-";
     private static final String IDENTITY = "member";
     private static final Set<String> STAYING =
-            Set.of(IDENTITY, RepairRecord.FILE, Recoveries.FILE, "native", "lost+found");
+            Set.of(IDENTITY, RepairRecord.FILE, ReplacedClusterIds.FILE, "native", "lost+found");
 
     private final DataFolder folder;
     private final Path root;

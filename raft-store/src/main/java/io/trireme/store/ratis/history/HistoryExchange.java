@@ -9,7 +9,7 @@ import io.trireme.store.StoreHistory;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.Enrollment;
-import io.trireme.store.ratis.files.Recoveries;
+import io.trireme.store.ratis.files.ReplacedClusterIds;
 import io.trireme.store.ratis.transport.Calls;
 import io.trireme.store.ratis.transport.HistoryMessage;
 import io.trireme.store.ratis.transport.PeerClient;
@@ -59,7 +59,7 @@ final class HistoryExchange {
     HistoryExchange(StoreConfig config, StoreHistory own) {
         this.config = config;
         this.own = own;
-        this.recovered = Recoveries.read(config.dataFolder());
+        this.recovered = ReplacedClusterIds.read(config.dataFolder());
     }
 
     HistoryMessage respond(HistoryMessage request) {

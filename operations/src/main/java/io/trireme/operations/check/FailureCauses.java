@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** The likely cause of a failed check, and its remedy. */
-final class Diagnosis {
+final class FailureCauses {
     private static final String AGENT_LOG = "read the agent's log (`journalctl -u trireme-agent`)";
     private static final String FREE_PORT_53 =
             "find the program with `ss -lntup 'sport = :53'`, and stop it or bind it to its own addresses";
@@ -71,7 +71,7 @@ final class Diagnosis {
                             "an admission policy or a quota rejects the check's objects",
                             "exempt namespaces with the label " + CheckPods.LABEL));
 
-    private Diagnosis() {}
+    private FailureCauses() {}
 
     static Failure of(Check check, String observed, PodNetworkMode network) {
         Advice advice =

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** The off-site archive, as a rotation sees it: a new key goes there before it is first used. */
-public interface KeyArchive {
+public interface OffSiteKeyUpload {
     /** The option and the parameter with which an operator rotates without the archive. */
     String ALLOW_UNARCHIVED = "allow-unarchived";
 

@@ -19,11 +19,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** What the command adds to a server's verdict. */
-final class DiagnosisTest {
+final class StatusSummaryTest {
     private final TestView cluster = TestView.healthy();
     private final TestDocument served = new TestDocument(cluster);
 
-    private static void assertFinds(Diagnosis diagnosis, String health, String... ids) {
+    private static void assertFinds(StatusSummary diagnosis, String health, String... ids) {
         JsonNode json = diagnosis.toJson(TestView.START, List.of());
         assertEquals(health, json.path("health").asString());
         assertEquals(health.equals("healthy"), json.path("healthy").asBoolean());
@@ -37,7 +37,7 @@ final class DiagnosisTest {
 
         assertEquals(
                 "Degraded: a new rule. HA level 4 of 6.",
-                Diagnosis.of(served.status(Availability.of(document))).summary());
+                StatusSummary.of(served.status(Availability.of(document))).summary());
     }
 
     @Test
@@ -47,7 +47,7 @@ final class DiagnosisTest {
         ObjectNode old = served.json().without(List.of("verdict", "stop"));
         old.withArray("/problems").remove(0);
 
-        var diagnosis = Diagnosis.of(served.status(Availability.of(old)));
+        var diagnosis = StatusSummary.of(served.status(Availability.of(old)));
 
         assertFinds(diagnosis, "degraded", "server-down", "backup-failed");
         assertEquals(served.json().at("/verdict/summary").asString(), diagnosis.summary());
@@ -58,7 +58,7 @@ final class DiagnosisTest {
         cluster.servers.remove("s3");
 
         var diagnosis =
-                Diagnosis.of(served.status())
+                StatusSummary.of(served.status())
                         .map(one ->
                                 one.withHint(arguments -> "trireme " + arguments + " --context a"));
 
@@ -73,14 +73,15 @@ final class DiagnosisTest {
         var stalled = List.of(Problem.error("leader-stalled", "a webhook said \u009b2J", ""));
 
         assertEquals(
-                "a webhook said ?2J\n", Diagnosis.of(served.status()).with(stalled).problemText());
+                "a webhook said ?2J\n",
+                StatusSummary.of(served.status()).with(stalled).problemText());
     }
 
     @Test
     void errorOfThisMachineIsNotHealthy() {
         var local = List.of(Problem.error("process-down", "balancer: no process", "trireme up"));
 
-        assertFinds(Diagnosis.of(served.status()).with(local), "degraded", "process-down");
+        assertFinds(StatusSummary.of(served.status()).with(local), "degraded", "process-down");
     }
 
     @Test
@@ -88,7 +89,7 @@ final class DiagnosisTest {
         served.nodes =
                 NodeCounts.of(
                         Stream.of(JsonMapper.shared().readTree("{\"metadata\":{\"name\":\"n\"}}")));
-        var diagnosis = Diagnosis.of(served.status());
+        var diagnosis = StatusSummary.of(served.status());
 
         assertTrue(diagnosis.problemText().endsWith("restart trireme-agent    # on n\n"));
         assertEquals(
@@ -103,7 +104,7 @@ final class DiagnosisTest {
     @Test
     void missingVerdictIsNeverHealthy() {
         assertFinds(
-                Diagnosis.of(served.status(Availability.unknown("timeout"))),
+                StatusSummary.of(served.status(Availability.unknown("timeout"))),
                 "unknown",
                 "status-unavailable");
     }
@@ -113,7 +114,7 @@ final class DiagnosisTest {
         cluster.servers.remove("s3");
         cluster.servers.values().forEach(server -> server.contact = Contact.REFUSED);
         assertFinds(
-                Diagnosis.of(served.status(Availability.NONE)),
+                StatusSummary.of(served.status(Availability.NONE)),
                 "unavailable",
                 "no-quorum",
                 "server-down",
@@ -121,7 +122,7 @@ final class DiagnosisTest {
 
         cluster.server("s2").contact = Contact.SILENT;
         assertFinds(
-                Diagnosis.of(served.status(Availability.NONE)),
+                StatusSummary.of(served.status(Availability.NONE)),
                 "unknown",
                 "quorum-unknown",
                 "server-down",
@@ -152,7 +153,7 @@ final class DiagnosisTest {
         cluster.server("s3").contact = Contact.SILENT;
         ClusterStatus status = served.status(reachesAll);
 
-        assertFinds(Diagnosis.of(status), "degraded", "server-unreachable");
+        assertFinds(StatusSummary.of(status), "degraded", "server-unreachable");
         assertFalse(reachesAll.confirmsLosses(status.servers()));
         assertTrue(Availability.of(served.json()).confirmsLosses(status.servers()));
     }

@@ -13,7 +13,7 @@ import java.util.stream.LongStream;
  *
  * @param buckets those that have requests, ordered by function and time
  */
-record Timeline(Duration length, Duration step, List<Bucket> buckets) {
+record SampleBuckets(Duration length, Duration step, List<Bucket> buckets) {
     private static final int BUCKETS_MAX = 240;
 
     /** The latencies are those of the successful requests, and zero if there is none. */
@@ -26,7 +26,7 @@ record Timeline(Duration length, Duration step, List<Bucket> buckets) {
             Duration median,
             Duration max) {}
 
-    static Timeline of(ScenarioResult scenario) {
+    static SampleBuckets of(ScenarioResult scenario) {
         var ends = new ArrayList<>(List.of(scenario.duration(), Duration.ofSeconds(1)));
         scenario.faults().forEach(fault -> ends.add(fault.end()));
         scenario.samples().forEach(sample -> ends.add(end(sample)));
@@ -46,7 +46,7 @@ record Timeline(Duration length, Duration step, List<Bucket> buckets) {
             }
             grouped.forEach((start, samples) -> buckets.add(bucket(function, start, samples)));
         }
-        return new Timeline(length, Duration.ofMillis(step), buckets);
+        return new SampleBuckets(length, Duration.ofMillis(step), buckets);
     }
 
     List<Bucket> of(Measured function) {

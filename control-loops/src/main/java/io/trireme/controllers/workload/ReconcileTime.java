@@ -13,10 +13,10 @@ import java.util.function.UnaryOperator;
  * @param now the present time of the steady clock
  * @param toSteady the mapping behind {@link #steady}
  */
-public record Timeline(Instant wall, Instant now, UnaryOperator<Instant> toSteady) {
+public record ReconcileTime(Instant wall, Instant now, UnaryOperator<Instant> toSteady) {
     /** A moment of a wall clock that has never stepped. */
-    public static Timeline at(Instant now) {
-        return new Timeline(now, now, UnaryOperator.identity());
+    public static ReconcileTime at(Instant now) {
+        return new ReconcileTime(now, now, UnaryOperator.identity());
     }
 
     /** The steady clock's time of a timestamp in an object. */

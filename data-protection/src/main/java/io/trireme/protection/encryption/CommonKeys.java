@@ -17,8 +17,8 @@ import java.util.TreeMap;
  *
  * @param members each current member, with its record if it has published one
  */
-record Agreement(SortedMap<String, Optional<MemberKeys>> members) {
-    static Agreement read(Store store, String clusterId, Consistency consistency) {
+record CommonKeys(SortedMap<String, Optional<MemberKeys>> members) {
+    static CommonKeys read(Store store, String clusterId, Consistency consistency) {
         var range = KeyRange.prefix(Bytes.utf8(MemberKeys.PREFIX));
         var found = (RangeOutcome.Found) store.range(RangeRequest.of(range).with(consistency));
         var members = new TreeMap<String, Optional<MemberKeys>>();
@@ -29,7 +29,7 @@ record Agreement(SortedMap<String, Optional<MemberKeys>> members) {
                     MemberKeys.decode(entry.value())
                             .filter(keys -> keys.clusterId().equals(clusterId)));
         }
-        return new Agreement(members);
+        return new CommonKeys(members);
     }
 
     Optional<MemberKeys> find(String member) {

@@ -15,12 +15,13 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The checks that a cluster acts as one. */
-final class Agreement {
-    private Agreement() {}
+final class SplitBrainChecks {
+    private SplitBrainChecks() {}
 
     static Stream<String> violations(Observations seen) {
         return Stream.of(
-                        seen.findLast(ServerStates.class).stream().flatMap(Agreement::differences),
+                        seen.findLast(ServerStates.class).stream()
+                                .flatMap(SplitBrainChecks::differences),
                         doubleLeaders(seen),
                         seen.all(FencedWrites.class)
                                 .flatMap(writes -> findOverlap(writes).stream()))

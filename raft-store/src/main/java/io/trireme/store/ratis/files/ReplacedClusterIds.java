@@ -15,12 +15,12 @@ import java.util.stream.Collectors;
  * A file with the ids of the clusters that a recovery from a lost quorum has replaced on this
  * server. The recovery found no leader of them, which a restore does not prove.
  */
-public final class Recoveries {
+public final class ReplacedClusterIds {
     static final String FILE = "recovered";
 
-    private static final Logger LOG = LoggerFactory.getLogger(Recoveries.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ReplacedClusterIds.class);
 
-    private Recoveries() {}
+    private ReplacedClusterIds() {}
 
     public static void record(DataFolder folder, List<String> clusterIds) throws IOException {
         folder.writeDurably(

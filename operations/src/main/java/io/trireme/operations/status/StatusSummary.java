@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * The answer with which {@code trireme status} begins: a server's {@link ClusterVerdict}, and what
  * only this machine can see, such as that a server does not respond to it.
  */
-public final class Diagnosis {
+public final class StatusSummary {
     private static final String RETRY = "trireme status --timeout 60s";
     private static final Duration START_WAIT = Duration.ofSeconds(20);
     private static final Duration REPORT_WAIT = Duration.ofSeconds(2);
@@ -33,12 +33,12 @@ public final class Diagnosis {
     private final ClusterStatus status;
     private final ClusterVerdict verdict;
 
-    private Diagnosis(ClusterStatus status, ClusterVerdict verdict) {
+    private StatusSummary(ClusterStatus status, ClusterVerdict verdict) {
         this.status = status;
         this.verdict = verdict;
     }
 
-    public static Diagnosis of(ClusterStatus status) {
+    public static StatusSummary of(ClusterStatus status) {
         ClusterVerdict verdict =
                 status.availability().verdict().orElseGet(() -> withoutVerdict(status));
         Set<String> known =
@@ -51,8 +51,8 @@ public final class Diagnosis {
                 status.servers().stream()
                         .filter(server ->
                                 server.state() != State.UP && !known.contains(server.name()))
-                        .map(Diagnosis::noResponse);
-        return new Diagnosis(status, verdict)
+                        .map(StatusSummary::noResponse);
+        return new StatusSummary(status, verdict)
                 .withProblems(Stream.concat(verdict.problems().stream(), silent));
     }
 
@@ -94,7 +94,7 @@ public final class Diagnosis {
      * Diagnoses a cluster whose servers have just become ready. It waits a bounded time for the
      * first backup, and for the servers' reports of each other, which are slightly behind.
      */
-    public static Diagnosis afterStart(StatusReader reader)
+    public static StatusSummary afterStart(StatusReader reader)
             throws IOException, InterruptedException {
         var _ =
                 Wait.upTo(START_WAIT)
@@ -104,7 +104,7 @@ public final class Diagnosis {
                                         !status.availability().isFirstBackupPending()
                                                 && !status.availability().hasStartingServer());
         return Wait.upTo(REPORT_WAIT)
-                .poll(() -> of(reader.readWithAvailability()), Diagnosis::isHealthy);
+                .poll(() -> of(reader.readWithAvailability()), StatusSummary::isHealthy);
     }
 
     public ClusterStatus status() {
@@ -117,21 +117,21 @@ public final class Diagnosis {
     }
 
     /** Adds problems that only this machine shows. */
-    public Diagnosis with(List<Problem> local) {
+    public StatusSummary with(List<Problem> local) {
         return withProblems(Stream.concat(local.stream(), verdict.problems().stream()));
     }
 
-    private Diagnosis withProblems(Stream<Problem> problems) {
-        return new Diagnosis(status, verdict.withProblems(problems.toList()));
+    private StatusSummary withProblems(Stream<Problem> problems) {
+        return new StatusSummary(status, verdict.withProblems(problems.toList()));
     }
 
     /** Adapts each problem, such as its command to the way in which the cluster was named. */
-    public Diagnosis map(UnaryOperator<Problem> change) {
+    public StatusSummary map(UnaryOperator<Problem> change) {
         return withProblems(verdict.problems().stream().map(change));
     }
 
     /** Puts known causes first, and drops the commands for the errors that they may explain. */
-    public Diagnosis causedBy(List<Problem> causes) {
+    public StatusSummary causedBy(List<Problem> causes) {
         if (causes.isEmpty()) {
             return this;
         }

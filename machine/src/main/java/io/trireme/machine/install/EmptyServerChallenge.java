@@ -28,8 +28,8 @@ import javax.crypto.spec.SecretKeySpec;
  * random challenge to its Raft port. The response is an HMAC of the challenge, the machine's
  * address and the list of servers, so it counts for no other moment, machine or list.
  */
-record EmptyServers(PreparedSecrets secrets, List<HostPort> servers, int port) {
-    private static final Logger log = LoggerFactory.getLogger(EmptyServers.class);
+record EmptyServerChallenge(PreparedSecrets secrets, List<HostPort> servers, int port) {
+    private static final Logger log = LoggerFactory.getLogger(EmptyServerChallenge.class);
     private static final int MESSAGE_BYTES = 32;
     private static final int TIMEOUT_MILLIS = 3000;
     private static final int ACCEPT_MILLIS = 500;
