@@ -15,6 +15,7 @@
 
   <!-- In the order of the arrows of the design: a module uses only modules above it. -->
   <modules>
+    <module>common</module>
     <module>raft-store</module>
     <module>api-machinery</module>
     <module>serving</module>
@@ -72,6 +73,7 @@
   <dependencyManagement>
     <dependencies>
       <!-- Modules -->
+      <dependency><groupId>io.trireme</groupId><artifactId>common</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.trireme</groupId><artifactId>raft-store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.trireme</groupId><artifactId>api-machinery</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.trireme</groupId><artifactId>api-machinery</artifactId><version>${project.version}</version><type>test-jar</type></dependency>

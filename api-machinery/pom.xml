@@ -11,6 +11,7 @@
   <artifactId>api-machinery</artifactId>
   <description>The Kubernetes resource model: names, selectors, quantities, schemas, patches, codecs</description>
   <dependencies>
+    <dependency><groupId>io.trireme</groupId><artifactId>common</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>

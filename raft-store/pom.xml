@@ -16,6 +16,7 @@
     <faults.groups.excluded>chaos</faults.groups.excluded>
   </properties>
   <dependencies>
+    <dependency><groupId>io.trireme</groupId><artifactId>common</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-common</artifactId></dependency>

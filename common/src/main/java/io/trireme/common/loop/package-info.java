@@ -1,0 +1,2 @@
+/** The thread on which a component repeats its work, and the pauses between its steps. */
+package io.trireme.common.loop;
