@@ -127,10 +127,7 @@ public final class RunningCluster implements AutoCloseable {
         var options =
                 new ArrayList<>(
                         List.of("--servers=" + servers, "--nodes=" + nodes, WAIT, "--port=0"));
-        // The first release has only hollow nodes, and no such option.
-        if (!runtime.equals("hollow")) {
-            options.add("--runtime=" + runtime);
-        }
+        options.add("--runtime=" + runtime);
         options.addAll(List.of(more));
         var result = cluster.trireme("up", options.toArray(String[]::new));
         if (!result.success()) {

@@ -1,7 +1,6 @@
 package io.trireme.chaostests.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.chaostests.cluster.SecondLane;
 import io.trireme.chaostests.upgrade.Release;
@@ -13,8 +12,6 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
-import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -86,25 +83,6 @@ final class LifeIT {
         assertEquals("not-run", life.assertEnds(130, "interrupted").required("verdict").asString());
     }
 
-    /** In that release, the archive kept the old CAs after a rotation. */
-    @Test
-    @Tag("upgrade")
-    void faultOfTheThirdReleaseIsFoundAndShortened() throws Exception {
-        JsonNode report =
-                start(
-                                "third-release",
-                                List.of(
-                                        replay(
-                                                "servers 1\nround\npause on=1 for=1s\nround\nrotate-ca"),
-                                        "--shorten",
-                                        "--launcher=" + Release.THIRD.require().script()))
-                        .assertEnds(1, "rejects the token of round 1");
-        assertEquals(
-                "seed 0\nservers 1\nround\n  rotate-ca at=0ms variant=0\n",
-                report.requiredAt("/life/plan").asString());
-        assertTrue(Files.exists(REPORTS.resolve("third-release/logs/server-1.log")));
-    }
-
     @ParameterizedTest
     @Tag("chaos")
     @EnabledIfSystemProperty(
@@ -128,9 +106,7 @@ final class LifeIT {
                                 "--minutes=15",
                                 "--earlier=" + Files.createDirectories(REPORTS)));
         if (upgrade) {
-            // That release loses data in these accidents, and the first rounds would hit it.
-            arguments.add("--without=revert,clone,disk-missing");
-            arguments.add("--upgrade-from=" + Release.THIRD.require().script());
+            arguments.add("--upgrade-from=" + Release.require().script());
         }
         start("seed-" + seed + "-" + number, arguments).assertEnds(0, "Every invariant held");
     }

@@ -88,7 +88,7 @@ final class AgentUpgradeIT {
     @BeforeAll
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
     static void runPodsOnTheRelease() throws Exception {
-        nodes = RealNodes.up(Release.FOURTH.require(), 1, NODES.size());
+        nodes = RealNodes.up(Release.require(), 1, NODES.size());
         upgraded = nodes.cluster().with(TriremeScript.require());
         namespace = TestNamespace.create(nodes);
         namespace.create(DATABASE);

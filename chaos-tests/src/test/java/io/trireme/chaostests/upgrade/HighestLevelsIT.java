@@ -47,13 +47,13 @@ final class HighestLevelsIT {
 
     @Test
     @Tag("upgrade")
-    void upgradeFromAnEarlierReleaseRaisesTheVersion() throws Exception {
+    void upgradeFromTheLastReleaseRaisesTheVersion() throws Exception {
         String out =
                 run(
                         Path.of("target", "chaos-upgrade"),
-                        "--upgrade-from=" + Release.SECOND.require().script());
+                        "--upgrade-from=" + Release.require().script());
 
-        assertTrue(out.contains("the cluster version rose from 2 to "), out);
+        assertTrue(out.contains("the cluster version rose from 3 to "), out);
     }
 
     private static String run(Path report, String option) throws IOException, InterruptedException {

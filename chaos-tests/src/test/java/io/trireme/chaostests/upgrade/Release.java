@@ -9,14 +9,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
-/** The builds of earlier releases. */
-public enum Release {
-    FIRST("fef58ccf", ""),
-    SECOND("9a562a6d", "2"),
-    THIRD("67410080", "3"),
-    FOURTH("7d5273992", "4");
+/** The build of the last release, 0.4.0. */
+public final class Release {
+    private static final String COMMIT = "7d5273992";
 
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(30);
     private static final String BUILD =
@@ -26,28 +22,19 @@ public enum Release {
             env -u TRIREME_NO_BUILD "$2/trireme" build
             """;
 
-    private final String commit;
-    private final String suffix;
-
-    Release(String commit, String suffix) {
-        this.commit = commit;
-        this.suffix = suffix;
-    }
+    private Release() {}
 
     /**
-     * The built checkout that {@code -Dtrireme.release} or {@code TRIREME_RELEASE} names, or else
-     * one that is built from git history and kept in {@code target/}. For the later releases, both
-     * names end with 2, 3 or 4.
+     * The built checkout that {@code TRIREME_RELEASE} names, or else one that is built from git
+     * history and kept in {@code target/}.
      */
-    public TriremeScript require() throws IOException, InterruptedException {
-        Optional<String> named =
-                Optional.ofNullable(System.getProperty("trireme.release" + suffix))
-                        .or(() -> Optional.ofNullable(System.getenv("TRIREME_RELEASE" + suffix)));
-        if (named.isPresent()) {
-            return script(Path.of(named.get(), "trireme").toAbsolutePath());
+    public static TriremeScript require() throws IOException, InterruptedException {
+        String named = System.getenv("TRIREME_RELEASE");
+        if (named != null) {
+            return script(Path.of(named, "trireme").toAbsolutePath());
         }
         Path repository = TriremeScript.require().script().getParent();
-        Path checkout = repository.resolve("target/release-" + commit);
+        Path checkout = repository.resolve("target/release-" + COMMIT);
         if (Files.notExists(checkout.resolve("deploy/target/dist/.built"))) {
             var command =
                     List.of(
@@ -59,7 +46,7 @@ public enum Release {
                             "build-release",
                             repository.toString(),
                             checkout.toString(),
-                            commit);
+                            COMMIT);
             try (var build = RunningCommand.start(command, Map.of(), "")) {
                 build.await(BUILD_LIMIT).requireSuccess();
             }
@@ -67,14 +54,8 @@ public enum Release {
         return script(checkout.resolve("trireme"));
     }
 
-    /**
-     * The first releases have no options for servers alone. The later ones need C2, because their
-     * servers hash a whole package within one request.
-     */
-    private TriremeScript script(Path launcher) {
-        return new TriremeScript(launcher)
-                .with(
-                        "TRIREME_JAVA_OPTIONS",
-                        this == FIRST || this == SECOND ? "-XX:TieredStopAtLevel=1" : "");
+    /** Its servers need C2, because they hash a whole package within one request. */
+    private static TriremeScript script(Path launcher) {
+        return new TriremeScript(launcher).with("TRIREME_JAVA_OPTIONS", "");
     }
 }

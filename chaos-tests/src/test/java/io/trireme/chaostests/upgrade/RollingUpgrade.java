@@ -17,22 +17,21 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Three servers of an earlier release, and the steps of an operator who upgrades them.
+ * Three servers of the last release, and the steps of an operator who upgrades them.
  *
  * @param cluster with this build's commands
  * @param old the same cluster with the commands of the release, which its balancer and nodes run
  */
-record RollingUpgrade(RunningCluster cluster, RunningCluster old, TriremeScript release)
-        implements AutoCloseable {
+record RollingUpgrade(RunningCluster cluster, RunningCluster old) implements AutoCloseable {
     static final Duration LIMIT = Duration.ofMinutes(5);
 
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
-    static RollingUpgrade start(Release from) throws IOException, InterruptedException {
-        TriremeScript release = from.require();
+    static RollingUpgrade start() throws IOException, InterruptedException {
+
         var root = Files.createTempDirectory("trireme-upgrade-");
-        var old = RunningCluster.up(release, root, 3, 2, "hollow");
-        return new RollingUpgrade(old.with(TriremeScript.require()), old, release);
+        var old = RunningCluster.up(Release.require(), root, 3, 2, "hollow");
+        return new RollingUpgrade(old.with(TriremeScript.require()), old);
     }
 
     /** Upgrades every server; the cluster version stays. */
@@ -52,13 +51,9 @@ record RollingUpgrade(RunningCluster cluster, RunningCluster old, TriremeScript 
 
     private void replace(String server, RunningCluster build)
             throws IOException, InterruptedException {
-        // Servers of the first release give no advice.
-        if (versions().stream().allMatch(version -> version == 1)) {
-            cluster.awaitStatus(ClusterState::whole, LIMIT);
-        } else {
-            await().atMost(LIMIT)
-                    .untilAsserted(() -> cluster.trireme("upgrade check", server).requireSuccess());
-        }
+
+        await().atMost(LIMIT)
+                .untilAsserted(() -> cluster.trireme("upgrade check", server).requireSuccess());
         cluster.stop(server);
         build.restart();
     }

@@ -16,8 +16,6 @@ import io.trireme.chaostests.cluster.TriremeScript;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,39 +25,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Upgrades a loaded cluster of each release. An upgrade by hand rolls one server back on the way.
+ * Upgrades a loaded cluster of the last release. An upgrade by hand rolls one server back on the
+ * way.
  */
 @Tag("upgrade")
 final class RollingUpgradeIT {
     private static final String NAMESPACE = "upgrade";
     private static final int REPLICAS = 4;
     private static final int WRITES_MIN = 100;
-    private static final int EXIT_DATA = 70;
-
-    @ParameterizedTest
-    @EnumSource(names = {"FIRST", "SECOND"})
-    @Timeout(value = 60, unit = TimeUnit.MINUTES)
-    void noWriteIsLostAndNoPodIsReplaced(Release from) throws Exception {
-        try (var upgrade = RollingUpgrade.start(from)) {
-            try {
-                upgradeUnderLoad(upgrade, from == Release.FIRST ? 1 : 2);
-                if (from == Release.FIRST) {
-                    assertTheReleaseIsRejected(upgrade);
-                }
-            } finally {
-                upgrade.cluster().copyLogs(Path.of("target", "upgrade-logs", from.name()));
-            }
-        }
-    }
 
     @Test
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void lastReleaseIsUpgradedAndRolledBack() throws Exception {
-        try (var upgrade = RollingUpgrade.start(Release.FOURTH)) {
+        try (var upgrade = RollingUpgrade.start()) {
             try {
-                upgradeUnderLoad(upgrade, 3);
+                upgradeUnderLoad(upgrade);
             } finally {
-                upgrade.cluster().copyLogs(Path.of("target", "upgrade-logs", "last"));
+                upgrade.cluster().copyLogs(Path.of("target", "upgrade-logs", "by-hand"));
             }
         }
     }
@@ -68,7 +50,7 @@ final class RollingUpgradeIT {
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void commandOfTheLastReleaseAppliesThisBuild() throws Exception {
         String build = TriremeScript.require().script().getParent().toString();
-        try (var upgrade = RollingUpgrade.start(Release.FOURTH)) {
+        try (var upgrade = RollingUpgrade.start()) {
             RunningCluster cluster = upgrade.cluster();
             Kubectl kubectl = deploy(cluster);
             String pods = pods(kubectl);
@@ -79,7 +61,7 @@ final class RollingUpgradeIT {
                 upgrade.old().trireme("upgrade apply", "--yes", build).requireSuccess();
                 workload.judge().requireKept(WRITES_MIN);
             } finally {
-                cluster.copyLogs(Path.of("target", "upgrade-logs", Release.FOURTH.name()));
+                cluster.copyLogs(Path.of("target", "upgrade-logs", "apply"));
             }
 
             assertEquals(pods, pods(kubectl));
@@ -125,7 +107,7 @@ final class RollingUpgradeIT {
         return cluster.trireme("backup create", cluster.folder().resolveSibling(name).toString());
     }
 
-    private static void upgradeUnderLoad(RollingUpgrade upgrade, int oldVersion) throws Exception {
+    private static void upgradeUnderLoad(RollingUpgrade upgrade) throws Exception {
         RunningCluster cluster = upgrade.cluster();
         Kubectl kubectl = deploy(cluster);
         String pods = pods(kubectl);
@@ -133,10 +115,10 @@ final class RollingUpgradeIT {
         try (var workload = Workload.start(cluster.endpoints(), NAMESPACE, "upgrade")) {
             long begun = System.nanoTime();
             upgrade.upgradeAll();
-            assertEquals(List.of(oldVersion, 4, 4, 4), upgrade.versions());
+            assertEquals(List.of(3, 4, 4, 4), upgrade.versions());
 
             upgrade.rollBack("server-1");
-            assertEquals(List.of(oldVersion, oldVersion, 4, 4), upgrade.versions());
+            assertEquals(List.of(3, 3, 4, 4), upgrade.versions());
             assertFails(1, "upgrade these servers first: server-1", upgrade.finish());
 
             upgrade.upgrade("server-1");
@@ -154,23 +136,6 @@ final class RollingUpgradeIT {
             verdict.requireKept(WRITES_MIN);
         }
         assertEquals(pods, pods(kubectl));
-    }
-
-    /** Neither on its old data directory nor as a new member. */
-    private static void assertTheReleaseIsRejected(RollingUpgrade upgrade) throws Exception {
-        RunningCluster cluster = upgrade.cluster();
-        String server = "server-3";
-        cluster.stop(server);
-        Path config = cluster.folder().resolve(server).resolve("server.yaml");
-        assertFails(
-                EXIT_DATA,
-                "another format (trireme-store 7)",
-                upgrade.release().run("server", "--config=" + config));
-
-        cluster.trireme("store member remove", server).requireSuccess();
-        Files.move(cluster.data(server), cluster.data(server).resolveSibling("removed"));
-        upgrade.old().trireme("up", "--join=" + server, "--wait=300").requireSuccess();
-        assertFails(1, "is too old", cluster.trireme("store member add", server));
     }
 
     private static void assertFails(int exit, String message, Result result) {
