@@ -7,7 +7,6 @@ import io.trireme.deploy.command.access.CertificatesCommand;
 import io.trireme.deploy.command.access.KubeconfigCommand;
 import io.trireme.deploy.command.access.PkiCommand;
 import io.trireme.deploy.command.access.SecretsCommand;
-import io.trireme.deploy.command.backup.ArchiveCommand;
 import io.trireme.deploy.command.backup.BackupCommand;
 import io.trireme.deploy.command.backup.HistoryCommand;
 import io.trireme.deploy.command.backup.RecoverCommand;
@@ -89,7 +88,6 @@ import java.util.Set;
             RestartCommand.class,
             OperationCommand.class,
             SecretsCommand.class,
-            ArchiveCommand.class,
             BackupCommand.class,
             PkiCommand.class,
             CertificatesCommand.class,

@@ -114,7 +114,7 @@ final class ArchiveIT {
                                     status::toString);
                         }
                     });
-            assertTrue(run("archive", "status", "--dir=" + old).contains("off site, by server-1"));
+            assertTrue(run("backup", "status", "--dir=" + old).contains("off site, by server-1"));
         }
 
         var revisions = new ArrayList<>(recorded.keySet());
@@ -130,7 +130,7 @@ final class ArchiveIT {
         Function<String, String[]> restore =
                 point ->
                         new String[] {
-                            "store",
+                            "backup",
                             "restore",
                             offSite.toString(),
                             "--recovery-key=" + key,
@@ -149,7 +149,7 @@ final class ArchiveIT {
             assertEquals(
                     recorded.get(revisions.getFirst()), versions(server.call("GET", MAPS, "")));
             assertEquals("b2xk", server.call("GET", SECRETS + "/s", "").at("/data/a").asString());
-            run("archive", "purge", "--yes", "--dir=" + fresh);
+            run("backup", "purge", "--yes", "--dir=" + fresh);
         }
         var both = ArchiveSource.stretches(new ArchiveUrl.Directory(offSite));
         assertEquals(ancestor.size() + 1, both.size());

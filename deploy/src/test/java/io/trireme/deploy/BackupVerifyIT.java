@@ -94,7 +94,11 @@ final class BackupVerifyIT {
             assertEquals(
                     0,
                     new CommandRun()
-                            .run("store", "backup", site + "/backup", "--dir=" + cluster.folder()));
+                            .run(
+                                    "backup",
+                                    "create",
+                                    site + "/backup",
+                                    "--dir=" + cluster.folder()));
             patiently.until(() -> lastRevision() >= revision);
         }
     }

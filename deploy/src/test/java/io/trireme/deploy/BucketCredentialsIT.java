@@ -73,7 +73,7 @@ final class BucketCredentialsIT {
                         "--yes");
                 var _ = bucket.url("only-the-copy-is-right");
 
-                run(0, "The bucket is versioned", "archive", "purge", "--yes");
+                run(0, "The bucket is versioned", "backup", "purge", "--yes");
                 run(
                         0,
                         " restores.",

@@ -109,7 +109,7 @@ final class EncryptionIT {
             assertEquals(0, command.run("secrets", "rotate", dir), command.err::toString);
 
             assertEquals(0, command.run("secrets", "status", dir), command.out::toString);
-            assertEquals(0, command.run("store", "backup", backup, dir), command.err::toString);
+            assertEquals(0, command.run("backup", "create", backup, dir), command.err::toString);
             assertFalse(hasCanary(server.call("GET", "/metrics", "").body()));
             server.assertCanariesAreServed();
         }
@@ -151,7 +151,7 @@ final class EncryptionIT {
 
     private String[] restore(String backup, String option) {
         return new String[] {
-            "store",
+            "backup",
             "restore",
             backup,
             "--dir=" + root.resolve("restored"),

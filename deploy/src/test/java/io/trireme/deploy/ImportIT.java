@@ -234,7 +234,7 @@ final class ImportIT {
         assertEquals(
                 0,
                 command.run(
-                        "store",
+                        "backup",
                         "restore",
                         machine + "/files/backup",
                         "--recovery-key=" + machine + "/files/recovery.key",

@@ -144,7 +144,7 @@ final class KeyRotationIT {
                 cluster,
                 Stream.concat(
                                 Stream.of(
-                                        "store",
+                                        "backup",
                                         "restore",
                                         root + "/off-site",
                                         "--recovery-key=" + key,

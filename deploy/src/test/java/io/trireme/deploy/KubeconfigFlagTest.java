@@ -48,7 +48,7 @@ final class KubeconfigFlagTest {
                         "config set backup-retention=3 --yes",
                         "certificates rotate-ca --yes",
                         "secrets status",
-                        "archive status",
+                        "backup status",
                         "token create",
                         "status",
                         "store env",

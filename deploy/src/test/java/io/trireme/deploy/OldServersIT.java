@@ -67,7 +67,7 @@ final class OldServersIT {
                                         at.pkiDir(),
                                         at.raftBind(),
                                         at.apiBind()));
-        return new CommandRun().run("store", "restore", root + "/backup", "--config=" + file);
+        return new CommandRun().run("backup", "restore", root + "/backup", "--config=" + file);
     }
 
     @Test

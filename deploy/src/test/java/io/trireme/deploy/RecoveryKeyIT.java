@@ -43,14 +43,14 @@ final class RecoveryKeyIT {
             var command = new CommandRun();
             assertEquals(
                     0,
-                    command.run("store", "backup", old + "/backup", "--dir=" + old),
+                    command.run("backup", "create", old + "/backup", "--dir=" + old),
                     command.err::toString);
         }
     }
 
     private String[] restore(Path key, String... options) {
         return Stream.concat(
-                        Stream.of("store", "restore", old + "/backup", "--recovery-key=" + key),
+                        Stream.of("backup", "restore", old + "/backup", "--recovery-key=" + key),
                         Stream.of(options))
                 .toArray(String[]::new);
     }
@@ -115,7 +115,7 @@ final class RecoveryKeyIT {
     void restoreWithoutTheKeySaysWhichSettingsAreLost() {
         assertEquals(
                 0,
-                command.run("store", "restore", old + "/backup", "--dir=" + machine, "--dry-run"),
+                command.run("backup", "restore", old + "/backup", "--dir=" + machine, "--dry-run"),
                 command.err::toString);
 
         String said = command.out.toString();
@@ -144,7 +144,7 @@ final class RecoveryKeyIT {
         assertEquals(
                 0,
                 command.run(
-                        "store",
+                        "backup",
                         "restore",
                         file,
                         "--recovery-key=" + old + "/pki/recovery.key",

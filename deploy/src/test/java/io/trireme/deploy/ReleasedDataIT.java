@@ -75,7 +75,7 @@ final class ReleasedDataIT {
         var arguments =
                 new ArrayList<>(
                         List.of(
-                                "store",
+                                "backup",
                                 "restore",
                                 stored.resolve(name).toString(),
                                 "--dir=" + cluster,

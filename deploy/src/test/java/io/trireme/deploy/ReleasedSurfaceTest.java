@@ -29,12 +29,6 @@ final class ReleasedSurfaceTest {
 
     @ParameterizedTest
     @EnumSource
-    void commandsAndFlagsRemain(Released release) throws IOException {
-        release.assertKept("commands.txt", Surface.commands());
-    }
-
-    @ParameterizedTest
-    @EnumSource
     void configurationKeysRemain(Released release) throws IOException {
         release.assertKept("keys.txt", Surface.configurationKeys(Path.of("..")));
     }

@@ -103,7 +103,7 @@ final class RemoteAdministrationIT {
 
     @Test
     void statusReaderReadsStatusAndNothingElse() throws IOException {
-        for (String line : List.of("status", "backup status", "archive status", "secrets status")) {
+        for (String line : List.of("status", "backup status", "secrets status")) {
             await().atMost(LIMIT).untilAsserted(() -> run(reader, line));
         }
         run(reader, "operation status");
@@ -134,7 +134,7 @@ final class RemoteAdministrationIT {
 
         assertEquals(before.path("generation").asInt() + 1, after.path("generation").asInt());
         assertNotEquals(before.path("keys"), after.path("keys"));
-        fails(2, "--yes", admin, "archive purge");
+        fails(2, "--yes", admin, "backup purge");
         long purged = run(admin, "backup purge --dry-run").at("/servers/server-2/purged").asLong();
         assertTrue(
                 run(admin, "backup purge --yes").at("/servers/server-2/purged").asLong() > purged);

@@ -58,8 +58,8 @@ final class SavedPkiIT {
                     config.clusterId(),
                     json(
                             "/backup/clusterId",
-                            "store",
                             "backup",
+                            "create",
                             directory.resolve("b").toString(),
                             "--timeout=1m30s"));
             Files.deleteIfExists(EncryptionKey.besideLocalCluster(config.pkiDir()));

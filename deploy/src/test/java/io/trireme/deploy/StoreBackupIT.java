@@ -36,7 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** {@code store backup} and {@code store restore}, with members in this process. */
+/** {@code backup create} and {@code backup restore}, with members in this process. */
 @Timeout(120)
 final class StoreBackupIT {
     private static final int EXIT_CONFIG = 78;
@@ -57,7 +57,7 @@ final class StoreBackupIT {
             store.commit(Transaction.put(KEY, Bytes.utf8("2")));
             assertEquals(
                     0,
-                    command.run("store", "backup", file.toString(), "--dir=" + old),
+                    command.run("backup", "create", file.toString(), "--dir=" + old),
                     command.err::toString);
         }
         assertTrue(command.out.toString().contains("  revision   3\n"), command.out::toString);
@@ -68,8 +68,8 @@ final class StoreBackupIT {
         command.assertSaid(
                 EXIT_CONFIG,
                 file + " already exists",
-                "store",
                 "backup",
+                "create",
                 file.toString(),
                 "--dir=" + old);
 
@@ -89,7 +89,7 @@ final class StoreBackupIT {
         Path cluster = folder.resolve("cluster");
         LocalCluster.forThisProcess(cluster, 1);
         String[] dryRun = {
-            "store", "backup", folder.resolve("backup").toString(), "--dir=" + cluster, "--dry-run"
+            "backup", "create", folder.resolve("backup").toString(), "--dir=" + cluster, "--dry-run"
         };
         command.assertSaid(1, "did not return a backup", dryRun);
         try (var store = new InMemoryStore();
@@ -112,7 +112,7 @@ final class StoreBackupIT {
         Path cluster = folder.resolve("cluster");
         LocalCluster.forThisProcess(cluster, 3);
         String[] dryRun = {
-            "store", "backup", folder.resolve("backup").toString(), "--dir=" + cluster, "--dry-run"
+            "backup", "create", folder.resolve("backup").toString(), "--dir=" + cluster, "--dry-run"
         };
         try (var alone = openMember(cluster);
                 var _ = openDoor(cluster, alone)) {
@@ -132,7 +132,7 @@ final class StoreBackupIT {
         Path data = cluster.resolve("server-1/data");
         Path file = backup();
         String[] restore = {
-            "store", "restore", file.toString(), "--config=" + configuration, "--bump-revision=10"
+            "backup", "restore", file.toString(), "--config=" + configuration, "--bump-revision=10"
         };
         assertEquals(0, command.run(restore), command.err::toString);
         try (var store = openMember(cluster)) {
@@ -142,7 +142,7 @@ final class StoreBackupIT {
         command.assertSaid(
                 EXIT_CONFIG,
                 "--config cannot be combined with --dir",
-                "store",
+                "backup",
                 "restore",
                 file.toString(),
                 "--config=" + configuration,
@@ -161,7 +161,7 @@ final class StoreBackupIT {
         assertEquals(
                 0,
                 command.run(
-                        "store",
+                        "backup",
                         "restore",
                         file.toString(),
                         "--dir=" + fresh,
@@ -208,7 +208,7 @@ final class StoreBackupIT {
         command.assertSaid(
                 EXIT_CONFIG,
                 "no write permission in " + file,
-                "store",
+                "backup",
                 "restore",
                 file.toString(),
                 "--dir=" + file.resolve("cluster"),
@@ -226,7 +226,7 @@ final class StoreBackupIT {
 
     private static String[] restore(Path file, Path target) {
         return new String[] {
-            "store",
+            "backup",
             "restore",
             file.toString(),
             "--dir=" + target,

@@ -108,9 +108,9 @@ final class ThreeNodesIT {
         await().atMost(LIMIT).untilAsserted(() -> assertPrints(ready, "status", config));
         assertPrints(
                 "server-3 .* " + rafts.get(2) + " .* voter", "store", "member", config, "list");
-        assertPrints("  cluster +" + CLUSTER_ID, "store", "backup", config, backup);
+        assertPrints("  cluster +" + CLUSTER_ID, "backup", "create", config, backup);
         var command = new CommandRun();
-        command.assertSaid(78, "is not empty", "store", "restore", backup, config, "--dry-run");
+        command.assertSaid(78, "is not empty", "backup", "restore", backup, config, "--dry-run");
         assertTrue(command.out.toString().contains("is a valid backup"), command.out::toString);
     }
 

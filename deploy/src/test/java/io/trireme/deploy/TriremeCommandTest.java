@@ -119,8 +119,8 @@ final class TriremeCommandTest {
         command.assertSaid(
                 EXIT_CONFIG,
                 "no cluster in " + folder.resolve("none"),
-                "store",
                 "backup",
+                "create",
                 folder.resolve("backup").toString(),
                 "--dir=" + folder.resolve("none"));
         assertFalse(Files.exists(folder.resolve("none")));
@@ -222,7 +222,6 @@ final class TriremeCommandTest {
     void flagThatCannotBeHonouredIsAnError() {
         String dir = "--dir=" + folder;
         command.assertSaid(EXIT_USE, "is for a pod", "explain", "node/a", "--limit=1", dir);
-        command.assertSaid(EXIT_CONFIG, "or neither", "restart", "--only=agents", "--servers", dir);
     }
 
     @Test

@@ -64,11 +64,11 @@ final class LargeArchives {
         }
     }
 
-    /** {@code store restore} of one server from a sealed directory, on the command's own heap. */
+    /** {@code backup restore} of one server from a sealed directory, on the command's own heap. */
     static double restoreSeconds(Path root, int mib) throws IOException, InterruptedException {
         return seconds(
                 fill(root, mib),
-                "store",
+                "backup",
                 "restore",
                 "--dir=" + root.resolve("new"),
                 "--kubeconfig=" + root.resolve("kubeconfig"),

@@ -140,7 +140,7 @@ final class UserClusterIT {
 
     @Test
     void usersBackupIsRestoredElsewhere() throws Exception {
-        runWith(Map.of("backup", trireme("store backup \"$TRIREME_CHAOS_FILE\"")), "restore")
+        runWith(Map.of("backup", trireme("backup create \"$TRIREME_CHAOS_FILE\"")), "restore")
                 .assertEnds(0, "restore passed");
     }
 

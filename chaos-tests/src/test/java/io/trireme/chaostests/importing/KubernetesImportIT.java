@@ -85,7 +85,7 @@ final class KubernetesImportIT {
             fromEtcd = json(convert(old.etcdUrl, keys, "--allow-loss", "--dry-run"));
         }
         trireme.run(
-                        "store",
+                        "backup",
                         "restore",
                         directory + "/files/backup",
                         "--recovery-key=" + directory + "/files/recovery.key",

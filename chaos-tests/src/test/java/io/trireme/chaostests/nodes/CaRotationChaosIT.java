@@ -72,7 +72,7 @@ final class CaRotationChaosIT {
         cluster.kubectl()
                 .run("create", "secret", "generic", "kept", "--from-literal=key=value")
                 .requireSuccess();
-        cluster.trireme("store backup", backup.toString()).requireSuccess();
+        cluster.trireme("backup create", backup.toString()).requireSuccess();
         Files.copy(cluster.folder().resolve("pki/recovery.key"), directory.resolve("recovery.key"));
         await().until(() -> readiness(cluster).equals("True Unknown"));
 
@@ -94,8 +94,7 @@ final class CaRotationChaosIT {
                                 ApiCall.get(
                                         "/api/v1/namespaces/default/services?watch=true&resourceVersion=0"))) {
             assertEquals(200, watch.status());
-            assertTrue(
-                    measure(cluster, "finish", "--finish").contains(namespace.name() + "/holder"));
+            assertTrue(measure(cluster, "finish", "finish").contains(namespace.name() + "/holder"));
             assertTimeoutPreemptively(Duration.ofSeconds(30), () -> drain(watch));
         }
 
@@ -115,7 +114,7 @@ final class CaRotationChaosIT {
         assertEquals(uid, get(cluster.kubectl(), "node/node-2", "{.metadata.uid}"));
         await().until(() ->
                 cluster.kubectl().run("get", "--raw=/api/v1/nodes/node-2/proxy/healthz").success());
-        cluster.trireme("store backup", directory.resolve("after.backup").toString())
+        cluster.trireme("backup create", directory.resolve("after.backup").toString())
                 .requireSuccess();
         Files.copy(cluster.admin().ca(), directory.resolve("new-ca.crt"));
     }
@@ -171,7 +170,7 @@ final class CaRotationChaosIT {
             RunningCluster restored = RunningCluster.existing(root);
             try {
                 restored.trireme(
-                                "store restore",
+                                "backup restore",
                                 backup.toString(),
                                 "--recovery-key=" + directory.resolve("recovery.key"),
                                 "--servers=1",

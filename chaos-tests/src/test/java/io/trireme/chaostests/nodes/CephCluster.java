@@ -65,7 +65,7 @@ final class CephCluster implements AutoCloseable {
                             .succeed(
                                     "systemctl start containerd; "
                                             + join
-                                            + " --agent-only --timeout=5m --agent-arg=--disable=network,proxy,dns; sync");
+                                            + " --worker --timeout=5m --agent-arg=--disable=network,proxy,dns; sync");
                 });
     }
 

@@ -235,7 +235,7 @@ final class InstallIT {
     @Test
     @Order(5)
     void workersTokenJoinsAWorkerButNoServer() throws Exception {
-        Result rejected = machines.type(THIRD, joinWorker.replace(" --agent-only", ""));
+        Result rejected = machines.type(THIRD, joinWorker.replace(" --worker", ""));
         assertEquals(78, rejected.exit(), rejected::describe);
         assertTrue(rejected.err().contains("cannot join a server"), rejected::describe);
         String plan = succeed(THIRD, joinWorker + " --dry-run");

@@ -136,14 +136,14 @@ final class OffSiteArchiveIT {
                 directory
                         + "changes-%019d-other-[1-1100]"
                                 .formatted(stretch.path("lastRevision").asLong()));
-        cluster.trireme("archive status").requireSuccess();
+        cluster.trireme("backup status").requireSuccess();
     }
 
     private static JsonNode list(String url) throws IOException, InterruptedException {
         return JsonMapper.shared()
                 .readTree(
                         TriremeScript.require()
-                                .run("archive", "list", url, "--output=json")
+                                .run("backup", "list", url, "--output=json")
                                 .requireSuccess()
                                 .out())
                 .path("stretches");
@@ -205,7 +205,7 @@ final class OffSiteArchiveIT {
         var cluster = RunningCluster.existing(fresh);
         System.out.println(
                 cluster.trireme(
-                                "store restore",
+                                "backup restore",
                                 url,
                                 "--recovery-key=" + key,
                                 "--servers=1",

@@ -98,7 +98,7 @@ final class Procedure {
             typed =
                     joins.stream()
                                     .filter(line ->
-                                            line.contains("--agent-only")
+                                            line.contains("--worker")
                                                     == command.contains("--worker"))
                                     .filter(line ->
                                             !line.contains(" --name ") || line.contains(machine))

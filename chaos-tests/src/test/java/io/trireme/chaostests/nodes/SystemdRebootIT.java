@@ -68,7 +68,7 @@ final class SystemdRebootIT {
                         .lines()
                         .map(String::strip)
                         .filter(line ->
-                                line.startsWith("trireme join ") && line.contains("--agent-only"))
+                                line.startsWith("trireme join ") && line.contains("--worker"))
                         .findFirst()
                         .orElseThrow();
         succeed(WORKER, join + OPTIONS);

@@ -64,7 +64,7 @@ final class CaRotationIT {
             Path certificate = directory.resolve("data/agent/kubelet-client.pem");
             await().atMost(LIMIT).until(() -> Files.exists(certificate) || !agent.alive());
             assertTrue(agent.alive(), () -> agent.lines().toString());
-            assertPrints("no CA rotation awaits", rotate(cluster, "--finish"));
+            assertPrints("no CA rotation awaits", rotate(cluster, "finish"));
 
             assertPrints("CA rotation: finished", rotate(cluster).requireSuccess());
 

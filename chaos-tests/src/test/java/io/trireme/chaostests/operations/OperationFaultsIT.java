@@ -106,7 +106,7 @@ final class OperationFaultsIT {
 
             kubectl.run("delete", "poddisruptionbudget", "web").requireSuccess();
             System.out.print(
-                    cluster.trireme("restart", "--yes", "--reboot", "--agents")
+                    cluster.trireme("restart", "--yes", "--reboot", "--only=agents")
                             .requireSuccess()
                             .out());
             assertNotEquals(boot, cluster.process("node-1").pid());

@@ -96,7 +96,7 @@ final class RollingUpgradeIT {
                         "config get",
                         "secrets status",
                         "certificates status",
-                        "archive status",
+                        "backup status",
                         "addon list",
                         "token create")) {
             cluster.trireme(command).requireSuccess();

@@ -106,7 +106,7 @@ final class Restore implements Scenario {
         context.target()
                 .findEncryptionKey()
                 .ifPresent(key -> options.add("--encryption-key=" + key));
-        requireSuccess(scratch.trireme("store restore", options.toArray(String[]::new)));
+        requireSuccess(scratch.trireme("backup restore", options.toArray(String[]::new)));
         requireSuccess(scratch.up(NO_DESTINATIONS));
         context.note(
                 String.format(

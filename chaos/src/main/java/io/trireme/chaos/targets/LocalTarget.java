@@ -249,7 +249,7 @@ public final class LocalTarget implements Target {
             case FINISH_UPGRADE -> launcher.run(directory, "upgrade finish").requireSuccess();
             case UPGRADE -> {
                 if (!startedByOldBuild && runsOperations()) {
-                    launcher.run(directory, "restart", "--servers", "--yes", server)
+                    launcher.run(directory, "restart", "--only=servers", "--yes", server)
                             .requireSuccess();
                 } else {
                     retry("upgrade check", server);
@@ -290,7 +290,7 @@ public final class LocalTarget implements Target {
 
     /** Releases before 0.3.0 do not, and are upgraded by hand. */
     private boolean runsOperations() {
-        return launcher.run(directory, "restart", "--servers", "--dry-run").code() == 0;
+        return launcher.run(directory, "restart", "--only=servers", "--dry-run").code() == 0;
     }
 
     /** Starts every process that is not running. */
@@ -333,7 +333,7 @@ public final class LocalTarget implements Target {
     public void backUp(String server, Path file) {
         // Without --config, the command would leave a copy of the encryption key beside the
         // cluster.
-        launcher.run(directory, "store backup", config(server), file.toString()).requireSuccess();
+        launcher.run(directory, "backup create", config(server), file.toString()).requireSuccess();
     }
 
     @Override

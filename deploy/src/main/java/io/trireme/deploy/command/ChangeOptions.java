@@ -16,11 +16,8 @@ public final class ChangeOptions {
     @Option(names = "--no-wait", description = "return once the cluster has accepted the change")
     public boolean noWait;
 
-    /** Checks the spelling, because add-ons were released accepting {@code --timeout} here. */
     public void requireValid() {
-        if (noWait
-                && spec.commandLine().getParseResult().expandedArgs().stream()
-                        .anyMatch(word -> word.matches("--wait(=.*)?"))) {
+        if (noWait && spec.commandLine().getParseResult().hasMatchedOption("--wait")) {
             throw new ParameterException(spec.commandLine(), "pass --wait or --no-wait, not both");
         }
     }

@@ -20,6 +20,9 @@ import java.nio.file.Path;
  * @param caHash of the joined cluster; empty for {@code init}
  */
 record InstallRecord(String command, String options, String caHash) {
+    /** The stored form of {@code --worker}. */
+    static final String WORKER = " --agent-only";
+
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     /**
@@ -48,7 +51,9 @@ record InstallRecord(String command, String options, String caHash) {
                     "this machine was set up by `trireme %s %s`; repeat that command, change the files in %s, or run `trireme leave` first"
                                     .formatted(
                                             found.command,
-                                            found.withoutWorkerAddress().options,
+                                            found.withoutWorkerAddress()
+                                                    .options
+                                                    .replace(WORKER, " --worker"),
                                             files.etc())
                             + (options.contains("--tls-san ")
                                     ? ". To add a certificate name, run `trireme config set tls-san=NAME`"
@@ -65,7 +70,7 @@ record InstallRecord(String command, String options, String caHash) {
 
     /** A worker's address may change between two runs. */
     private InstallRecord withoutWorkerAddress() {
-        return options.endsWith(" --agent-only")
+        return options.endsWith(WORKER)
                 ? new InstallRecord(command, options.replaceFirst(" --address \\S+", ""), caHash)
                 : this;
     }

@@ -62,7 +62,7 @@ public record MachineSpec(
                 .forEach(one -> words.add("--set " + one.getKey() + "=" + one.getValue()));
         agentArguments.forEach(one -> words.add("--agent-arg=" + one));
         return String.join(" ", words)
-                + (server ? "" : " --agent-only")
+                + (server ? "" : InstallRecord.WORKER)
                 + (agent ? "" : " --no-agent");
     }
 

@@ -39,17 +39,14 @@ public record JoinToken(BootstrapToken bootstrap, CaHash caHash, Optional<String
         return bootstrap.text() + "." + caHash.hex() + serverProof.map("."::concat).orElse("");
     }
 
-    /**
-     * The command line that joins a machine with this token. It avoids --worker, which 0.3.0 does
-     * not know.
-     */
+    /** The command line that joins a machine with this token. */
     public String command(HostPort server) {
         String address = server.toString();
         return "trireme join %s --token %s%s"
                 .formatted(
                         address.contains("[") ? "'" + address + "'" : address,
                         text(),
-                        serverProof.isPresent() ? "" : " --agent-only");
+                        serverProof.isPresent() ? "" : " --worker");
     }
 
     @Override

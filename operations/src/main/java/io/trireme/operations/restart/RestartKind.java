@@ -149,8 +149,8 @@ public record RestartKind(boolean local, Supplier<ApiClient> admin) implements O
             throw new RejectedException(
                     name
                             + (machine.server()
-                                    ? " is a server; leave out --agents"
-                                    : " is not a server; leave out --servers"));
+                                    ? " is a server; leave out --only agents"
+                                    : " is not a server; leave out --only servers"));
         }
     }
 

@@ -92,8 +92,8 @@ final class RestartKindTest {
     @Test
     void namesThatDoNotFitAreRejected() {
         assertRejected("no server or real node is named \"x\"", () -> plan(Scope.ALL, false, "x"));
-        assertRejected("leave out --servers", () -> plan(Scope.SERVERS, false, "worker-1"));
-        assertRejected("leave out --agents", () -> plan(Scope.AGENTS, true, "server-1"));
+        assertRejected("leave out --only servers", () -> plan(Scope.SERVERS, false, "worker-1"));
+        assertRejected("leave out --only agents", () -> plan(Scope.AGENTS, true, "server-1"));
     }
 
     @Test

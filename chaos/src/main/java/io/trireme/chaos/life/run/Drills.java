@@ -35,7 +35,7 @@ final class Drills {
         this.launcher = launcher;
         this.journal = journal;
         this.cleanup = cleanup;
-        Command help = launcher.command(Map.of(), "store restore", List.of("--help"));
+        Command help = launcher.command(Map.of(), "backup restore", List.of("--help"));
         Command.Exit hidden = withoutKeys(help).run();
         this.hidesKeys = hidden.code() == 0;
         this.hasDrill = (hidesKeys ? hidden : help.run()).output().contains("--drill");
@@ -130,7 +130,7 @@ final class Drills {
         var all = new ArrayList<>(options);
         all.addAll(keys);
         all.add("--dir=" + scratch.directory());
-        Command restore = launcher.command(Map.of(), "store restore", all);
+        Command restore = launcher.command(Map.of(), "backup restore", all);
         return (hidesKeys ? withoutKeys(restore) : restore).run();
     }
 

@@ -68,8 +68,8 @@ final class AddOn implements Step {
 
     private boolean apply(Terminal terminal) throws IOException, InterruptedException {
         return (objects.isEmpty()
-                                ? terminal.type("addon remove --yes --timeout=30s " + NAME)
-                                : terminal.type("addon add --yes --timeout=30s", file().toString()))
+                                ? terminal.type("addon remove --yes --wait=30s " + NAME)
+                                : terminal.type("addon add --yes --wait=30s", file().toString()))
                         .code()
                 == 0;
     }

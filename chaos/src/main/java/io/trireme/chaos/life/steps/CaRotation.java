@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 record CaRotation(Site site, StepType type, AtomicReference<Duration> begun) implements Step {
     private static final String BEGIN = "certificates rotate-ca";
-    private static final String FINISH = BEGIN + " --finish";
+    private static final String FINISH = BEGIN + " finish";
 
     @Override
     public void prepare(StepContext context) throws IOException, InterruptedException {

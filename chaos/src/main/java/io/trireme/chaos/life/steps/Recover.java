@@ -103,6 +103,6 @@ record Recover(Site site) implements Step {
         alone.withObjectProperty("etcd-members").retain(survivor.name());
         survivor.configure(alone);
         survivor.erase();
-        return terminal.typeOn(survivor, "store restore", backup.toString());
+        return terminal.typeOn(survivor, "backup restore", backup.toString());
     }
 }

@@ -46,6 +46,6 @@ final class RecoveryKeyRotation implements Step {
     }
 
     private String words() {
-        return byHand ? "restart --servers" : "secrets rotate-recovery-key";
+        return byHand ? "restart --only servers" : "secrets rotate-recovery-key";
     }
 }

@@ -28,6 +28,6 @@ record Restart(Site site) implements Step {
 
     private String words(StepContext context) {
         String only = context.planned().choose(site.cluster().servers()).name();
-        return context.planned().choose(List.of("restart", "restart --servers " + only));
+        return context.planned().choose(List.of("restart", "restart --only servers " + only));
     }
 }

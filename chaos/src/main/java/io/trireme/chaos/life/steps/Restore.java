@@ -64,7 +64,7 @@ record Restore(Site site) implements Step {
                                     .without("join"));
                     Command.Exit exit =
                             terminal.typeOn(
-                                    machine, "store restore", arguments.toArray(String[]::new));
+                                    machine, "backup restore", arguments.toArray(String[]::new));
                     Terminal.requireSuccess(exit);
                     // A clone may still be uploading, so the other servers get this one's
                     // revision.

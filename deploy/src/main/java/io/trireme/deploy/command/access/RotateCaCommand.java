@@ -45,10 +45,6 @@ final class RotateCaCommand implements Callable<Integer> {
                     "list who still uses the old keys, then drop them and restart the servers; with --dry-run, only list")
     private Stage stage;
 
-    /** The spelling of 0.3.0. */
-    @Option(names = "--finish", hidden = true)
-    private boolean finish;
-
     @Option(
             names = "--force",
             description =
@@ -57,7 +53,7 @@ final class RotateCaCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        finish |= stage == Stage.finish;
+        boolean finish = stage == Stage.finish;
         ClusterTarget cluster = parent.cluster();
         ProgressDisplay display = operation.display();
         Optional<String> lockout = Retry.call(() -> RotationLockout.find(cluster, finish));

@@ -43,7 +43,7 @@ import java.util.concurrent.Callable;
             "The CAs and keys are sealed beside it in FILE.secrets."
         },
         mixinStandardHelpOptions = true)
-public class BackupCreateCommand implements Callable<Integer> {
+final class BackupCreateCommand implements Callable<Integer> {
     private static final Duration LOOK_LIMIT = Duration.ofSeconds(30);
     private static final Duration LIMIT = Duration.ofHours(1);
 

@@ -28,7 +28,7 @@ import java.util.concurrent.Callable;
             "The file is verified before anything is created. Nothing is started."
         },
         mixinStandardHelpOptions = true)
-public class BackupRestoreCommand implements Callable<Integer> {
+final class BackupRestoreCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
     @Mixin private RestoreOptions restore;
     @Mixin private ProgressDisplay display;

@@ -34,16 +34,13 @@ public final class AddonCommand extends CommandGroup {
 
     @Mixin private ClusterTarget cluster;
 
-    /** The standard flags without {@code --version}, which is the chart's in {@code add}. */
+    /** The help flag alone, since {@code --version} is the chart's in {@code add}. */
     static final class HelpFlags {
         @Option(
                 names = {"-h", "--help"},
                 usageHelp = true,
                 description = "Show this help message and exit.")
         boolean help;
-
-        @Option(names = "-V", versionHelp = true, hidden = true)
-        boolean version;
     }
 
     @Command(

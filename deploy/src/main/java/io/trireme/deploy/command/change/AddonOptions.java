@@ -43,7 +43,7 @@ public final class AddonOptions {
     @Mixin private Prompt prompt;
 
     @Option(
-            names = {"--wait", "--timeout"},
+            names = "--wait",
             paramLabel = "DURATION",
             converter = WaitOption.Converter.class,
             description =

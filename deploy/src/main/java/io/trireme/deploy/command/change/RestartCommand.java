@@ -42,13 +42,6 @@ public final class RestartCommand implements Callable<Integer> {
                     "servers or agents; with --reboot, agents means the workers (default: both)")
     private Part only;
 
-    // The spellings of 0.3.0. In other commands, --servers is a number.
-    @Option(names = "--servers", hidden = true)
-    private boolean servers;
-
-    @Option(names = "--agents", hidden = true)
-    private boolean agents;
-
     @Option(
             names = "--reboot",
             description = "drain and reboot one machine at a time, within the disruption budgets")
@@ -61,11 +54,6 @@ public final class RestartCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        servers |= only == Part.servers;
-        agents |= only == Part.agents;
-        if (servers && agents) {
-            throw new ConfigException("pass --only servers or --only agents, or neither for both");
-        }
         // An unset shell variable must not select all machines.
         if (names.stream().anyMatch(name -> name.replace(",", "").isBlank())) {
             throw new ConfigException("a machine's name is empty");
@@ -75,7 +63,12 @@ public final class RestartCommand implements Callable<Integer> {
             throw new ConfigException(
                     "--delete-unmanaged-pods and --delete-emptydir-data need --reboot");
         }
-        Scope scope = servers ? Scope.SERVERS : agents ? Scope.AGENTS : Scope.ALL;
+        Scope scope =
+                switch (only) {
+                    case servers -> Scope.SERVERS;
+                    case agents -> Scope.AGENTS;
+                    case null -> Scope.ALL;
+                };
         return operation.run(
                 cluster, RestartKind.NAME, RestartKind.parameters(scope, reboot, names, accepted));
     }

@@ -61,9 +61,7 @@ public final class JoinCommand implements Callable<Integer> {
             description = "a file with the token, in place of --token")
     private Path tokenFile;
 
-    @Option(
-            names = {"--worker", "--agent-only"},
-            description = "join as a worker: a node that is not a server")
+    @Option(names = "--worker", description = "join as a worker: a node that is not a server")
     private boolean agentOnly;
 
     @Option(names = "--dry-run", description = "print the plan, and change nothing")
