@@ -8,7 +8,7 @@ import io.trireme.client.events.ApiEventRecorder;
 import io.trireme.client.informer.RequiredInformers;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.client.queue.WorkProgress;
-import io.trireme.client.retry.Backoff;
+import io.trireme.common.loop.Backoff;
 import io.trireme.controllers.loop.ControlLoop;
 import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.TerminatingNamespaces;

@@ -5,7 +5,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.trireme.client.ApiClient;
 import io.trireme.client.Fence;
 import io.trireme.client.queue.WorkProgress;
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +24,7 @@ final class ControllerTerm {
     private static final Logger log = LoggerFactory.getLogger(ControllerTerm.class);
     private static final Duration END_LIMIT = Duration.ofSeconds(10);
 
-    private final List<RestartingThread> threads = new ArrayList<>();
+    private final List<BackgroundLoop> threads = new ArrayList<>();
     private final List<Tracked> tracked = new ArrayList<>();
 
     private record Tracked(Controller controller, WorkProgress progress) {
@@ -53,9 +53,10 @@ final class ControllerTerm {
             var progress = new WorkProgress(System::nanoTime);
             term.tracked.add(new Tracked(one, progress));
             term.threads.add(
-                    RestartingThread.start(
-                            "term-" + one.loop().name(),
-                            () -> one.work(fenced, clock, metrics, progress)));
+                    BackgroundLoop.restarting(
+                                    "term-" + one.loop().name(),
+                                    () -> one.work(fenced, clock, metrics, progress))
+                            .start());
         }
         return term;
     }
@@ -73,10 +74,10 @@ final class ControllerTerm {
      * until then; what hangs longer keeps its own controller alone from the next term.
      */
     void end() {
-        threads.forEach(RestartingThread::interrupt);
+        threads.forEach(BackgroundLoop::stop);
         long deadline = System.nanoTime() + END_LIMIT.toNanos();
         try {
-            for (RestartingThread thread : threads) {
+            for (BackgroundLoop thread : threads) {
                 if (!thread.join(Duration.ofNanos(Math.max(1, deadline - System.nanoTime())))) {
                     log.atWarn().addKeyValue("thread", thread).log("controller did not stop");
                 }

@@ -2,7 +2,7 @@ package io.trireme.controllers;
 
 import static java.util.Objects.requireNonNull;
 
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.controllers.loop.ControlLoop;
 
 import java.time.Duration;
@@ -19,7 +19,7 @@ final class StandbyQueues implements AutoCloseable {
     private final List<ControlLoop> loops;
     private final Runnable replay;
     private final BooleanSupplier standby;
-    private final RestartingThread thread;
+    private final BackgroundLoop thread;
 
     /**
      * @param replay has the loops hear of every object again
@@ -29,7 +29,7 @@ final class StandbyQueues implements AutoCloseable {
         this.loops = List.copyOf(loops);
         this.replay = requireNonNull(replay, "replay");
         this.standby = requireNonNull(standby, "standby");
-        this.thread = new RestartingThread("standby-queues", this::run);
+        this.thread = BackgroundLoop.restarting("standby-queues", this::run);
     }
 
     void start() {
@@ -53,6 +53,6 @@ final class StandbyQueues implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        thread.stop();
     }
 }

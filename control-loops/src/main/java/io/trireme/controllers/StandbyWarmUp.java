@@ -13,7 +13,7 @@ import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.events.EventRecorder;
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.controllers.loop.LeaderTerm;
 
 import org.slf4j.Logger;
@@ -44,7 +44,7 @@ final class StandbyWarmUp implements AutoCloseable {
     private final ObjectKey lease;
     private final LeaderTerm term;
     private final Semaphore turn = new Semaphore(1);
-    private final List<RestartingThread> threads = new ArrayList<>();
+    private final List<BackgroundLoop> threads = new ArrayList<>();
 
     /**
      * @param client of the controllers
@@ -59,15 +59,16 @@ final class StandbyWarmUp implements AutoCloseable {
                         new ApiClient(new NoServer()),
                         EventRecorder.NONE,
                         requireNonNull(clock, "clock"));
-        threads.add(new RestartingThread("rehearsal", this::writeUntilMet));
+        threads.add(BackgroundLoop.restarting("rehearsal", this::writeUntilMet));
         for (Controller one : controllers) {
             threads.add(
-                    new RestartingThread("rehearsal-" + one.loop().name(), () -> rehearse(one)));
+                    BackgroundLoop.restarting(
+                            "rehearsal-" + one.loop().name(), () -> rehearse(one)));
         }
     }
 
     void start() {
-        threads.forEach(RestartingThread::start);
+        threads.forEach(BackgroundLoop::start);
     }
 
     private void writeUntilMet() throws InterruptedException {
@@ -117,7 +118,7 @@ final class StandbyWarmUp implements AutoCloseable {
     /** Returns at once, and ends the step under way if that waits for something. */
     @Override
     public void close() {
-        threads.forEach(RestartingThread::interrupt);
+        threads.forEach(BackgroundLoop::stop);
     }
 
     /** Answers as an unreachable server does, at once. */

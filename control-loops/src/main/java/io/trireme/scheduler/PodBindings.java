@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.api.pod.PodStates;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
-import io.trireme.client.retry.Backoff;
+import io.trireme.common.loop.Backoff;
 import io.trireme.scheduler.core.Assumption;
 import io.trireme.scheduler.framework.PodInfo;
 import io.trireme.scheduler.framework.Status;

@@ -9,7 +9,7 @@ import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
-import io.trireme.client.retry.Backoff;
+import io.trireme.common.loop.Backoff;
 import io.trireme.scheduler.core.Outcome;
 import io.trireme.scheduler.framework.PodInfo;
 

@@ -7,7 +7,7 @@ import io.trireme.client.ObjectKey;
 import io.trireme.client.events.EventRecorder;
 import io.trireme.client.informer.RequiredInformers;
 import io.trireme.client.queue.WorkProgress;
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.scheduler.core.Assumption;
 import io.trireme.scheduler.core.Environment;
 import io.trireme.scheduler.core.Outcome;
@@ -52,7 +52,7 @@ final class SchedulingLoop implements Environment {
     private final RandomGenerator random;
     private final SchedulerCore core;
     private final Inbox inbox = new Inbox();
-    private final RestartingThread thread = new RestartingThread("scheduler", this::run);
+    private final BackgroundLoop thread = BackgroundLoop.restarting("scheduler", this::run);
     private volatile boolean synced;
     private volatile boolean closed;
 
@@ -232,7 +232,7 @@ final class SchedulingLoop implements Environment {
 
     void close() {
         closed = true;
-        thread.interrupt();
+        thread.stop();
         try {
             if (!thread.join(CLOSE_LIMIT)) {
                 log.atWarn().log("scheduling thread has not stopped");

@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.client.ListOptions;
 import io.trireme.client.ResourceType;
 import io.trireme.client.informer.Informer;
-import io.trireme.client.retry.Backoff;
+import io.trireme.common.loop.Backoff;
 import io.trireme.controllers.cache.MetadataTransport;
 
 import org.slf4j.Logger;

@@ -9,7 +9,7 @@ import io.trireme.client.ObjectWatch;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.WatchOptions;
 import io.trireme.client.WatchedEvent;
-import io.trireme.client.retry.Backoff;
+import io.trireme.common.loop.Backoff;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -5,7 +5,7 @@ import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.aggregation.Aggregation;
 import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.client.ApiClient;
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.metrics.api.BuiltInApiService;
 import io.trireme.metrics.api.MetricsAggregation;
 import io.trireme.metrics.source.ClusterUsage;
@@ -70,9 +70,10 @@ public final class MetricsServer implements AutoCloseable {
      * @param mayRegister true on one server at a time, and only when all servers know the API
      */
     public AutoCloseable start(ApiClient client, BooleanSupplier mayRegister) {
-        var thread = RestartingThread.start("metrics-server", () -> run(client, mayRegister));
+        var thread =
+                BackgroundLoop.restarting("metrics-server", () -> run(client, mayRegister)).start();
         return () -> {
-            thread.interrupt();
+            thread.stop();
             thread.join();
         };
     }

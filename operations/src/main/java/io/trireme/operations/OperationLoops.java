@@ -2,8 +2,9 @@ package io.trireme.operations;
 
 import com.google.common.base.Throwables;
 
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.config.loop.FeatureLoops;
 import io.trireme.config.loop.NextChange;
-import io.trireme.config.loop.RetryLoop;
 import io.trireme.operations.Task.Place;
 
 import java.io.IOException;
@@ -24,7 +25,7 @@ public final class OperationLoops implements AutoCloseable {
     private final Coordinator coordinator;
     private final List<Observer> observers;
     private final List<TaskRunner> runners;
-    private final List<RetryLoop> loops;
+    private final List<BackgroundLoop> loops;
 
     /** Work that follows from the operation. Every server calls it at least once a second. */
     public interface Observer {
@@ -50,12 +51,12 @@ public final class OperationLoops implements AutoCloseable {
                         new TaskRunner(operations, Place.SERVER, server, actions));
         this.loops =
                 List.of(
-                        new RetryLoop(
+                        FeatureLoops.of(
                                 "operations",
                                 "cannot coordinate the operation",
                                 IDLE,
                                 this::coordinate),
-                        new RetryLoop(
+                        FeatureLoops.of(
                                 "operation-tasks",
                                 "cannot run the operation's task",
                                 IDLE,
@@ -66,7 +67,7 @@ public final class OperationLoops implements AutoCloseable {
     public static OperationLoops start(
             Operations operations, String server, BooleanSupplier leads, List<Observer> observers) {
         var started = new OperationLoops(operations, server, leads, observers);
-        started.loops.forEach(RetryLoop::start);
+        started.loops.forEach(BackgroundLoop::start);
         return started;
     }
 
@@ -128,6 +129,6 @@ public final class OperationLoops implements AutoCloseable {
 
     @Override
     public void close() {
-        loops.forEach(RetryLoop::close);
+        loops.forEach(BackgroundLoop::close);
     }
 }

@@ -1,6 +1,6 @@
 package io.trireme.operations;
 
-import io.trireme.config.loop.RetryLoop;
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.config.wait.Wait;
 import io.trireme.operations.TaskSource.Claim;
 import io.trireme.operations.TaskSource.Report;
@@ -70,7 +70,7 @@ public record TaskRunner(
                     .addKeyValue("action", name)
                     .setCause(e)
                     .log("task was interrupted; retrying");
-            String reason = RetryLoop.reason(e);
+            String reason = BackgroundLoop.reason(e);
             return new Report(claim.operation(), claim.serial(), Result.RUNNING, reason);
         }
     }

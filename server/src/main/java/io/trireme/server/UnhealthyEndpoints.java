@@ -1,6 +1,6 @@
 package io.trireme.server;
 
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.store.health.Health;
 import io.trireme.store.watch.HealthFeed;
 
@@ -25,25 +25,26 @@ final class UnhealthyEndpoints {
     static AutoCloseable start(
             HealthFeed health, BooleanSupplier isRaftLeader, Consumer<Set<String>> exclude) {
         var thread =
-                RestartingThread.start(
-                        "unhealthy-endpoints",
-                        () -> {
-                            Optional<Set<String>> last = Optional.empty();
-                            while (true) {
-                                Health now = health.current();
-                                Set<String> next = plan(now, isRaftLeader);
-                                if (last.filter(next::equals).isEmpty()) {
-                                    exclude.accept(next);
-                                    last = Optional.of(next);
-                                }
-                                if (now.unhealthy().isEmpty()) {
-                                    health.awaitSymptom();
-                                } else {
-                                    Thread.sleep(POLL);
-                                }
-                            }
-                        });
-        return thread::interrupt;
+                BackgroundLoop.restarting(
+                                "unhealthy-endpoints",
+                                () -> {
+                                    Optional<Set<String>> last = Optional.empty();
+                                    while (true) {
+                                        Health now = health.current();
+                                        Set<String> next = plan(now, isRaftLeader);
+                                        if (last.filter(next::equals).isEmpty()) {
+                                            exclude.accept(next);
+                                            last = Optional.of(next);
+                                        }
+                                        if (now.unhealthy().isEmpty()) {
+                                            health.awaitSymptom();
+                                        } else {
+                                            Thread.sleep(POLL);
+                                        }
+                                    }
+                                })
+                        .start();
+        return thread::stop;
     }
 
     /**

@@ -2,8 +2,8 @@ package io.trireme.apiserver.registry;
 
 import io.trireme.apiserver.registry.object.ObjectMeta;
 import io.trireme.apiserver.registry.service.ServiceRanges;
-import io.trireme.apiserver.registry.write.Chore;
 import io.trireme.apiserver.registry.write.SystemObjects;
+import io.trireme.common.loop.Work;
 
 import tools.jackson.databind.node.ObjectNode;
 
@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Makes the objects that a cluster cannot be without, and makes them again when they are gone. */
-final class BootstrapObjects implements Chore {
+final class BootstrapObjects implements Work {
     private static final List<String> NAMESPACES =
             List.of("default", "kube-system", "kube-public", "kube-node-lease");
     private static final int CLUSTER_CRITICAL = 2_000_000_000;
@@ -32,7 +32,7 @@ final class BootstrapObjects implements Chore {
     }
 
     @Override
-    public void round() throws InterruptedException {
+    public void run() throws InterruptedException {
         for (var object : all()) {
             objects.ensure(object);
         }

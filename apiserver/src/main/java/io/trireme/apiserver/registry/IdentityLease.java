@@ -6,9 +6,9 @@ import io.trireme.apiserver.registry.object.Clock;
 import io.trireme.apiserver.registry.object.ObjectMeta;
 import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.StoredObject;
-import io.trireme.apiserver.registry.write.Chore;
 import io.trireme.apiserver.registry.write.Deletion;
 import io.trireme.apiserver.registry.write.SystemObjects;
+import io.trireme.common.loop.Work;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
 import io.trireme.store.StoreStatus;
@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
  * (KEP-1965), as long as it does. Of several servers the one whose store leads takes away those of
  * servers that are gone for good.
  */
-public final class IdentityLease implements Chore {
+public final class IdentityLease implements Work {
     private static final String NAMESPACE = "kube-system";
     private static final String LABEL = "apiserver.kubernetes.io/identity";
     private static final String SERVER = "kube-apiserver";
@@ -89,7 +89,7 @@ public final class IdentityLease implements Chore {
     }
 
     @Override
-    public void round() throws InterruptedException {
+    public void run() throws InterruptedException {
         long now = clock.nanoTime();
         if (now - dueNanos < 0) {
             return;

@@ -8,9 +8,9 @@ import io.trireme.apiserver.registry.object.ObjectMeta;
 import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.StoredObject;
 import io.trireme.apiserver.registry.service.ServiceRanges;
-import io.trireme.apiserver.registry.write.Chore;
 import io.trireme.apiserver.registry.write.Deletion;
 import io.trireme.apiserver.registry.write.SystemObjects;
+import io.trireme.common.loop.Work;
 import io.trireme.store.Store;
 
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -30,7 +30,7 @@ import java.util.function.BiConsumer;
  * the EndpointSlice and in the older Endpoints. All compute the same from the same keys, so they
  * may do it at the same time.
  */
-final class KubernetesEndpoints implements Chore {
+final class KubernetesEndpoints implements Work {
     private static final String NAMESPACE = "default";
     private static final String NAME = "kubernetes";
     private static final int LISTENERS_MAX = 256;
@@ -86,7 +86,7 @@ final class KubernetesEndpoints implements Chore {
     }
 
     @Override
-    public void round() throws InterruptedException {
+    public void run() throws InterruptedException {
         Set<String> unhealthy = excluded;
         revoked.retainAll(unhealthy);
         if (advertised && self.filter(unhealthy::contains).isEmpty()) {

@@ -11,10 +11,10 @@ import io.trireme.apiserver.registry.object.Clock;
 import io.trireme.apiserver.registry.object.ObjectMeta;
 import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.StoredObject;
-import io.trireme.apiserver.registry.write.Chore;
 import io.trireme.apiserver.registry.write.Updating;
 import io.trireme.apiserver.registry.write.WriteContext;
 import io.trireme.apiserver.upstream.UpstreamException;
+import io.trireme.common.loop.Work;
 import io.trireme.store.Store;
 import io.trireme.store.StoreStatus;
 
@@ -41,7 +41,7 @@ import java.util.concurrent.Executors;
  * go by what it says. What is asked over the network is asked every 30 s, and every round as long
  * as the answer is no.
  */
-final class RemoteApiChecks implements Chore {
+final class RemoteApiChecks implements Work {
     private static final Logger log = LoggerFactory.getLogger(RemoteApiChecks.class);
     private static final GroupResource SERVICES = new GroupResource("", "services");
     private static final GroupResource SLICES =
@@ -86,7 +86,7 @@ final class RemoteApiChecks implements Chore {
     }
 
     @Override
-    public void round() throws InterruptedException {
+    public void run() throws InterruptedException {
         if (store.status().role() != StoreStatus.Role.LEADER) {
             passed.clear();
             return;

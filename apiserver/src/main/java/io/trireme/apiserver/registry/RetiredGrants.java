@@ -3,8 +3,8 @@ package io.trireme.apiserver.registry;
 import io.trireme.api.kinds.Fields;
 import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.StoredObject;
-import io.trireme.apiserver.registry.write.Chore;
 import io.trireme.apiserver.registry.write.Deletion;
+import io.trireme.common.loop.Work;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.Store;
 
@@ -19,14 +19,14 @@ import tools.jackson.databind.JsonNode;
  * autoupdate: "false"} stays.
  */
 record RetiredGrants(Store store, Resource roles, Resource bindings, Deletion deletion)
-        implements Chore {
+        implements Work {
     private static final Logger log = LoggerFactory.getLogger(RetiredGrants.class);
 
     /** Every server of this version has the Node authorizer and an account per controller. */
     private static final ClusterVersion SINCE = new ClusterVersion(2);
 
     @Override
-    public void round() throws InterruptedException {
+    public void run() throws InterruptedException {
         if (store.clusterVersion().isAtLeast(SINCE)) {
             delete(bindings, "trireme:nodes");
             delete(bindings, "trireme:controllers");

@@ -13,13 +13,13 @@ import io.trireme.apiserver.registry.object.Clock;
 import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.ServedResources;
 import io.trireme.apiserver.registry.read.Listing;
-import io.trireme.apiserver.registry.write.Chore;
 import io.trireme.apiserver.registry.write.Creation;
 import io.trireme.apiserver.registry.write.Deletion;
 import io.trireme.apiserver.registry.write.FirstSteps;
 import io.trireme.apiserver.registry.write.Housekeeping;
 import io.trireme.apiserver.registry.write.SystemObjects;
 import io.trireme.apiserver.registry.write.Updating;
+import io.trireme.common.loop.Work;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
 import io.trireme.store.StoreException;
@@ -43,7 +43,7 @@ final class ServerMaintenance implements AutoCloseable {
     private static final Duration ROUND_PAUSE = Duration.ofSeconds(5);
 
     private static final Duration WITHDRAWAL_MAX = Duration.ofSeconds(4);
-    private static final Chore NOTHING_FIRST = () -> {};
+    private static final Work NOTHING_FIRST = () -> {};
 
     private final Parts parts;
     private final KubernetesEndpoints endpoints;
@@ -111,13 +111,13 @@ final class ServerMaintenance implements AutoCloseable {
         return parts.served().find(new GroupVersion(group, version), plural).orElseThrow();
     }
 
-    private Housekeeping ownObjects(SystemObjects objects, Chore ranges) {
+    private Housekeeping ownObjects(SystemObjects objects, Work ranges) {
         var config = parts.config();
         var bootstrap =
                 new BootstrapObjects(
                         objects, parts.builtIn().allocation().ranges(), config.endpoint().port());
         var chores =
-                new ArrayList<Chore>(
+                new ArrayList<Work>(
                         List.of(bootstrap, endpoints, parts.tokenUses().writing(objects)));
         String rbac = "rbac.authorization.k8s.io";
         chores.add(

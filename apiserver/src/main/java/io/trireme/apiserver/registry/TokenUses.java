@@ -3,8 +3,8 @@ package io.trireme.apiserver.registry;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.registry.object.Clock;
 import io.trireme.apiserver.registry.object.ObjectMeta;
-import io.trireme.apiserver.registry.write.Chore;
 import io.trireme.apiserver.registry.write.SystemObjects;
+import io.trireme.common.loop.Work;
 
 import tools.jackson.databind.node.ObjectNode;
 
@@ -60,7 +60,7 @@ final class TokenUses {
     }
 
     /** Writes the notes so far; one that cannot be written keeps no other. */
-    Chore writing(SystemObjects objects) {
+    Work writing(SystemObjects objects) {
         return () -> {
             Optional<ApiStatusException> failure = Optional.empty();
             for (var used : taken()) {

@@ -8,7 +8,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.metrics.MetricName;
-import io.trireme.client.retry.Backoff;
+import io.trireme.common.loop.Backoff;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

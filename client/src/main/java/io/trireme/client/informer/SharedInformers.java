@@ -7,7 +7,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ResourceType;
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +35,7 @@ public final class SharedInformers implements AutoCloseable {
     private record Running<T extends HasMetadata>(
             String name, Reflector<T> reflector, DeltaQueue<T> queue, CachedInformer<T> informer) {}
 
-    private record Threads(RestartingThread following, RestartingThread delivering) {}
+    private record Threads(BackgroundLoop following, BackgroundLoop delivering) {}
 
     private final ApiClient client;
     private final RandomGenerator random;
@@ -153,8 +153,10 @@ public final class SharedInformers implements AutoCloseable {
 
     private static Threads start(Running<?> running) {
         return new Threads(
-                RestartingThread.start("reflector-" + running.name(), running.reflector()::run),
-                RestartingThread.start("informer-" + running.name(), running.informer()::deliver));
+                BackgroundLoop.restarting("reflector-" + running.name(), running.reflector()::run)
+                        .start(),
+                BackgroundLoop.restarting("informer-" + running.name(), running.informer()::deliver)
+                        .start());
     }
 
     /**
@@ -203,8 +205,8 @@ public final class SharedInformers implements AutoCloseable {
         }
         long deadline = System.nanoTime() + CLOSE_LIMIT.toNanos();
         for (var one : running) {
-            one.following().interrupt();
-            one.delivering().interrupt();
+            one.following().stop();
+            one.delivering().stop();
         }
         for (var one : running) {
             join(one.following(), deadline);
@@ -212,7 +214,7 @@ public final class SharedInformers implements AutoCloseable {
         }
     }
 
-    private static void join(RestartingThread thread, long deadline) {
+    private static void join(BackgroundLoop thread, long deadline) {
         try {
             var left = Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
             if (!thread.join(left)) {

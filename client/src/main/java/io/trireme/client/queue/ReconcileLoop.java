@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +29,7 @@ public final class ReconcileLoop<K> implements AutoCloseable {
     private final WorkQueue<K> queue;
     private final int workers;
     private final Reconciler<K> reconciler;
-    private final List<RestartingThread> threads = new ArrayList<>();
+    private final List<BackgroundLoop> threads = new ArrayList<>();
     private volatile boolean closed;
 
     public ReconcileLoop(String name, WorkQueue<K> queue, int workers, Reconciler<K> reconciler) {
@@ -56,7 +56,7 @@ public final class ReconcileLoop<K> implements AutoCloseable {
     /** Does nothing if that worker exists already, or would be one too many. */
     private synchronized void startWorker(int number) {
         if (!closed && number == threads.size() && number < workers) {
-            threads.add(RestartingThread.start(name + "-" + number, () -> work(number)));
+            threads.add(BackgroundLoop.restarting(name + "-" + number, () -> work(number)).start());
         }
     }
 
@@ -145,12 +145,12 @@ public final class ReconcileLoop<K> implements AutoCloseable {
      * @return false if a worker is still running after the limit
      */
     public boolean close(Duration limit) throws InterruptedException {
-        List<RestartingThread> running;
+        List<BackgroundLoop> running;
         synchronized (this) {
             closed = true;
             running = List.copyOf(threads);
         }
-        running.forEach(RestartingThread::interrupt);
+        running.forEach(BackgroundLoop::stop);
         long deadline = System.nanoTime() + limit.toNanos();
         for (var thread : running) {
             if (!thread.join(Duration.ofNanos(Math.max(1, deadline - System.nanoTime())))) {

@@ -11,7 +11,7 @@ import io.trireme.client.informer.FirstReads;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.InformerOptions;
 import io.trireme.client.informer.SharedInformers;
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.controllers.discovery.ApiCatalog;
 import io.trireme.controllers.discovery.ServedResource;
 
@@ -82,7 +82,7 @@ public final class MetadataCaches implements AutoCloseable {
     private final LongSupplier nanoTime;
     private final FirstReads firstReads = new FirstReads();
     private final List<Handlers> handlers = new CopyOnWriteArrayList<>();
-    private final RestartingThread thread;
+    private final BackgroundLoop thread;
     private volatile View view = new View(Optional.empty(), new TreeMap<>(ServedResource.ORDER));
 
     /**
@@ -110,7 +110,7 @@ public final class MetadataCaches implements AutoCloseable {
         this.random = random;
         this.metrics = metrics;
         this.nanoTime = nanoTime;
-        this.thread = new RestartingThread("metadata-caches", this::run);
+        this.thread = BackgroundLoop.restarting("metadata-caches", this::run);
     }
 
     /** Hears of all objects; only before the start. */
@@ -287,7 +287,7 @@ public final class MetadataCaches implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        thread.stop();
         try {
             thread.join();
         } catch (InterruptedException _) {

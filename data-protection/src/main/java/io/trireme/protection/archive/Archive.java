@@ -1,10 +1,11 @@
 package io.trireme.protection.archive;
 
 import io.trireme.apiserver.metrics.MetricSource;
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.config.ArchiveUrl;
 import io.trireme.config.ConfigException;
 import io.trireme.config.ServerConfig;
-import io.trireme.config.loop.RetryLoop;
+import io.trireme.config.loop.FeatureLoops;
 import io.trireme.config.pki.RecoveryKey;
 import io.trireme.protection.backup.BackupDirectory;
 import io.trireme.protection.backup.ScheduledBackups;
@@ -42,8 +43,8 @@ public final class Archive implements AutoCloseable {
     private final Sealer sealer;
     private final ForkGuard guard;
     private final Follower follower;
-    private final RetryLoop following;
-    private final RetryLoop maintenance;
+    private final BackgroundLoop following;
+    private final BackgroundLoop maintenance;
 
     /** The revision of this key is the purge floor: no file may hold anything older. */
     private final StoreKey purge;
@@ -87,9 +88,9 @@ public final class Archive implements AutoCloseable {
                         offSite);
         this.guard = new ForkGuard(config.name(), parts.continuity(), clock);
         this.follower = new Follower(parts, guard);
-        this.following = new RetryLoop("archive", "archive is paused", SECOND, this::follow);
+        this.following = FeatureLoops.of("archive", "archive is paused", SECOND, this::follow);
         this.maintenance =
-                new RetryLoop(
+                FeatureLoops.of(
                         "archive-maintenance",
                         "archive's full backup failed",
                         Duration.ofSeconds(10),

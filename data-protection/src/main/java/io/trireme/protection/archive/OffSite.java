@@ -1,7 +1,7 @@
 package io.trireme.protection.archive;
 
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.config.ArchiveUrl;
-import io.trireme.config.loop.RetryLoop;
 import io.trireme.config.pki.RecoveryKey;
 import io.trireme.store.StoreException;
 
@@ -139,7 +139,7 @@ final class OffSite implements AutoCloseable {
             }
             log.atWarn()
                     .addKeyValue("file", file.name() + SealedFile.SUFFIX)
-                    .addKeyValue("reason", RetryLoop.reason(e))
+                    .addKeyValue("reason", BackgroundLoop.reason(e))
                     .log(
                             "cannot delete an unused clock jump off site; it may misdate later changes");
         }

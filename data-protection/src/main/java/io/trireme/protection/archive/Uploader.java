@@ -1,9 +1,10 @@
 package io.trireme.protection.archive;
 
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.config.ArchiveSettings;
 import io.trireme.config.ArchiveUrl;
 import io.trireme.config.ConfigException;
-import io.trireme.config.loop.RetryLoop;
+import io.trireme.config.loop.FeatureLoops;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.StoreException;
 
@@ -39,24 +40,24 @@ final class Uploader implements AutoCloseable {
     private final Rehearsal rehearsal;
     private final UploadTurn turn;
     private final SealRequest sealRequest;
-    private final RetryLoop changes =
-            new RetryLoop(
+    private final BackgroundLoop changes =
+            FeatureLoops.of(
                     "archive-upload",
                     "off-site upload failed",
                     Duration.ofSeconds(2),
                     this::upload);
 
     /** Full backups, retention and rehearsals take long, and must not hold up the changes. */
-    private final RetryLoop maintenance =
-            new RetryLoop(
+    private final BackgroundLoop maintenance =
+            FeatureLoops.of(
                     "archive-upload-maintenance",
                     "off-site maintenance failed",
                     Duration.ofSeconds(10),
                     this::maintain);
 
     /** Works with the other servers, also while an upload hangs. */
-    private final RetryLoop coordination =
-            new RetryLoop(
+    private final BackgroundLoop coordination =
+            FeatureLoops.of(
                     "archive-upload-turn",
                     "cannot choose the archive's uploader",
                     SECOND,
@@ -291,7 +292,7 @@ final class Uploader implements AutoCloseable {
             expiryProblem = "";
             return true;
         } catch (IOException e) {
-            String reason = RetryLoop.reason(e);
+            String reason = BackgroundLoop.reason(e);
             if (expiryProblem.isEmpty()) {
                 log.atWarn().addKeyValue("reason", reason).log("cannot delete old off-site files");
             }

@@ -1,10 +1,11 @@
 package io.trireme.protection.encryption;
 
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.config.ConfigException;
 import io.trireme.config.EncryptionSettings;
 import io.trireme.config.ServerConfig;
+import io.trireme.config.loop.FeatureLoops;
 import io.trireme.config.loop.NextChange;
-import io.trireme.config.loop.RetryLoop;
 import io.trireme.config.pki.EncryptionKey;
 import io.trireme.config.report.Problem;
 import io.trireme.config.report.ServerReports;
@@ -43,8 +44,9 @@ public final class Encryption implements StatusSource, AutoCloseable {
     private final ServerKeys keys;
     private final Store encrypted;
     private final Rotation rotation;
-    private final RetryLoop loop =
-            new RetryLoop("encryption", "encryption step failed; retrying", IDLE, this::reconcile);
+    private final BackgroundLoop loop =
+            FeatureLoops.of(
+                    "encryption", "encryption step failed; retrying", IDLE, this::reconcile);
 
     private volatile long startNanos;
     private volatile String plaintextReason = "";

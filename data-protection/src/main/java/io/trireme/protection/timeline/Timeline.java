@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.timeline.Position;
 import io.trireme.api.timeline.Relation;
-import io.trireme.config.loop.RetryLoop;
+import io.trireme.config.loop.FeatureLoops;
 import io.trireme.store.Bytes;
 import io.trireme.store.HistoryPoint;
 import io.trireme.store.RangeOutcome;
@@ -85,7 +85,7 @@ public record Timeline(Store store, String clusterId) {
     /** Copies a restored cluster's ancestors into a key, so that its backups carry them on. */
     public AutoCloseable startRecordingAncestors() {
         var loop =
-                new RetryLoop(
+                FeatureLoops.of(
                         "ancestors",
                         "cannot record the cluster's ancestors",
                         Duration.ofSeconds(10),

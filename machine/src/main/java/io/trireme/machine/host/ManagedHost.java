@@ -1,10 +1,10 @@
 package io.trireme.machine.host;
 
 import io.trireme.api.io.Durable;
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.config.ConfigException;
 import io.trireme.config.ConfigSource;
 import io.trireme.config.admin.AdminClient;
-import io.trireme.config.loop.RetryLoop;
 import io.trireme.config.wait.Wait;
 import io.trireme.machine.install.Service;
 import io.trireme.operations.Action;
@@ -111,7 +111,7 @@ record ManagedHost(Platform platform, InstantSource clock) implements Host, Host
         } catch (IOException | RuntimeException e) {
             // Fail the task: each retry would stop the server that supervise() has started again.
             throw new TaskFailedException(
-                    "cannot restart the server of " + name() + ": " + RetryLoop.reason(e), e);
+                    "cannot restart the server of " + name() + ": " + BackgroundLoop.reason(e), e);
         }
     }
 

@@ -11,7 +11,7 @@ import io.trireme.apiserver.http.ServerStartException;
 import io.trireme.client.ApiClient;
 import io.trireme.client.events.ApiEventRecorder;
 import io.trireme.client.informer.SharedInformers;
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
 import io.trireme.node.cri.GrpcContainerRuntime;
@@ -393,7 +393,9 @@ public final class Agent implements AutoCloseable {
             return address.fetchAndStore(Deadline.in(config.join().timeout()));
         }
         var recheck =
-                RestartingThread.start("cluster-dns-address", () -> address.recheck(stored.get()));
+                BackgroundLoop.restarting(
+                                "cluster-dns-address", () -> address.recheck(stored.get()))
+                        .start();
         add(() -> Threads.stop(recheck));
         return stored.get();
     }

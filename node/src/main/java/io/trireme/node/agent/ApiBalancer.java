@@ -7,7 +7,7 @@ import io.trireme.client.ApiTransport;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.node.agent.ServerConnection.Health;
 import io.trireme.node.task.Deadline;
 
@@ -71,7 +71,7 @@ final class ApiBalancer implements ApiTransport {
     private final Supplier<List<URI>> servers;
     private final Timing timing;
     private final Semaphore checkRequests = new Semaphore(0);
-    private final RestartingThread checker = new RestartingThread("api-balancer", this::run);
+    private final BackgroundLoop checker = BackgroundLoop.restarting("api-balancer", this::run);
 
     /** Held for a whole health check and failover, so a reconnect cannot be overwritten by one. */
     private final ReentrantLock switching = new ReentrantLock();

@@ -7,7 +7,7 @@ import io.trireme.api.pem.Pem;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ResourceClient;
-import io.trireme.client.retry.Backoff;
+import io.trireme.common.loop.Backoff;
 import io.trireme.node.task.Deadline;
 
 import org.slf4j.Logger;

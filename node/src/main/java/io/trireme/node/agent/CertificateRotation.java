@@ -1,9 +1,9 @@
 package io.trireme.node.agent;
 
 import io.trireme.client.ApiClientException;
-import io.trireme.client.retry.Backoff;
-import io.trireme.client.retry.RestartingThread;
-import io.trireme.node.task.Wakeup;
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Backoff;
+import io.trireme.common.loop.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +43,7 @@ final class CertificateRotation implements AutoCloseable {
     private final Semaphore trustChanges = new Semaphore(0);
     private volatile Optional<Credential> inUse = Optional.empty();
     private volatile Optional<Credential> revoked = Optional.empty();
-    private Optional<RestartingThread> thread = Optional.empty();
+    private Optional<BackgroundLoop> thread = Optional.empty();
 
     CertificateRotation(
             NodeCertificate certificate,
@@ -66,9 +66,10 @@ final class CertificateRotation implements AutoCloseable {
         inUse = initial;
         thread =
                 Optional.of(
-                        RestartingThread.start(
-                                certificate.purpose() + "-certificate",
-                                () -> run(initial, issuer, user)));
+                        BackgroundLoop.restarting(
+                                        certificate.purpose() + "-certificate",
+                                        () -> run(initial, issuer, user))
+                                .start());
     }
 
     /** Records the servers' last response to a certificate. A revoked one is replaced at once. */

@@ -10,7 +10,7 @@ import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ResourceType;
 import io.trireme.client.informer.InformerOptions;
 import io.trireme.client.json.WatchEventReader;
-import io.trireme.client.retry.Backoff;
+import io.trireme.common.loop.Backoff;
 import io.trireme.node.AgentWatch;
 
 import org.slf4j.Logger;

@@ -10,7 +10,7 @@ import io.trireme.client.ApiResponse;
 import io.trireme.client.ApiStream;
 import io.trireme.client.ApiTransport;
 import io.trireme.client.ApiUnreachableException;
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.node.task.Deadline;
 
 import org.slf4j.Logger;
@@ -50,7 +50,7 @@ final class HistoryFollower implements AutoCloseable {
     private final ApiServers servers;
     private final Consumer<String> restart;
     private final HistorySurvey survey;
-    private Optional<RestartingThread> thread = Optional.empty();
+    private Optional<BackgroundLoop> thread = Optional.empty();
 
     private volatile Optional<FollowedHistory> followed;
     private volatile Function<URI, ApiTransport> connector;
@@ -87,7 +87,7 @@ final class HistoryFollower implements AutoCloseable {
     }
 
     void start(ApiTransport balancer) {
-        thread = Optional.of(RestartingThread.start("history", () -> run(balancer)));
+        thread = Optional.of(BackgroundLoop.restarting("history", () -> run(balancer)).start());
     }
 
     private void run(ApiTransport balancer) throws InterruptedException {

@@ -1,7 +1,7 @@
 package io.trireme.node.agent;
 
 import io.fabric8.kubernetes.api.model.NodeBuilder;
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.node.NodeContext;
 
 import org.slf4j.Logger;
@@ -37,7 +37,7 @@ public final class RestartingAgent implements AutoCloseable {
     private final Configuration configuration;
     private final Opener opener;
     private final InetAddress firstAddress;
-    private final RestartingThread thread = new RestartingThread("agent-restarts", this::run);
+    private final BackgroundLoop thread = BackgroundLoop.restarting("agent-restarts", this::run);
     private volatile Agent agent;
 
     private RestartingAgent(Configuration configuration, Opener opener, Agent first) {

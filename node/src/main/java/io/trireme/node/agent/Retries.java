@@ -2,7 +2,7 @@ package io.trireme.node.agent;
 
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
-import io.trireme.client.retry.Backoff;
+import io.trireme.common.loop.Backoff;
 import io.trireme.node.task.Deadline;
 
 import org.slf4j.Logger;

@@ -3,7 +3,7 @@ package io.trireme.node.agent;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeAddress;
 import io.trireme.api.names.IpAddress;
-import io.trireme.client.retry.Backoff;
+import io.trireme.common.loop.Backoff;
 import io.trireme.node.NodeContext;
 import io.trireme.node.kubelet.server.KeyMaterial;
 import io.trireme.node.task.Deadline;

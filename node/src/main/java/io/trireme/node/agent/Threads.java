@@ -1,6 +1,6 @@
 package io.trireme.node.agent;
 
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,8 +15,8 @@ final class Threads {
     private Threads() {}
 
     /** Interrupts a thread and waits for it, so that it writes no file after the lock is gone. */
-    static void stop(RestartingThread thread) {
-        thread.interrupt();
+    static void stop(BackgroundLoop thread) {
+        thread.stop();
         try {
             if (!thread.join(STOP_TIMEOUT)) {
                 log.atWarn().addKeyValue("thread", thread).log("thread did not stop");

@@ -10,7 +10,7 @@ import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.client.json.MalformedObjectException;
 import io.trireme.client.json.ObjectCodec;
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.node.NodeContext;
 
 import org.slf4j.Logger;
@@ -44,7 +44,7 @@ final class TrustFollower implements AutoCloseable {
     private final TrustStore store;
     private final CertificateRotation client;
     private volatile Optional<CertificateRotation> serving = Optional.empty();
-    private final RestartingThread thread = new RestartingThread("cluster-trust", this::run);
+    private final BackgroundLoop thread = BackgroundLoop.restarting("cluster-trust", this::run);
 
     // Owned by the thread.
     private Optional<ClusterTrust> applied = Optional.empty();

@@ -2,7 +2,7 @@ package io.trireme.node.dns;
 
 import io.netty.channel.EventLoop;
 import io.trireme.api.text.TextFiles;
-import io.trireme.client.retry.Backoff;
+import io.trireme.common.loop.Backoff;
 import io.trireme.node.NodeContext;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.IpFamily;

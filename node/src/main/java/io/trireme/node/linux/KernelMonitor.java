@@ -1,8 +1,8 @@
 package io.trireme.node.linux;
 
-import io.trireme.node.task.PeriodicTask;
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,7 +67,7 @@ public final class KernelMonitor implements AutoCloseable {
         if (!started.getAndSet(true)) {
             tasks.start(
                     "kernel-monitor",
-                    () -> PeriodicTask.repeat(this::watchUntilFailure, RETRY, new Wakeup()));
+                    () -> BackgroundLoop.repeat(this::watchUntilFailure, RETRY, new Wakeup()));
         }
     }
 

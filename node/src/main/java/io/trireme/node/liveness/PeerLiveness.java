@@ -5,12 +5,12 @@ import com.google.common.collect.Sets;
 import io.fabric8.kubernetes.api.model.Node;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Step;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
 import io.trireme.node.linux.IpFamily;
-import io.trireme.node.task.PeriodicTask;
-import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,7 +54,7 @@ public final class PeerLiveness implements AutoCloseable {
     private final LivenessMetrics metrics;
     private final BlockingQueue<Hint> hints = new ArrayBlockingQueue<>(HINTS_QUEUED_MAX);
     private final AtomicBoolean nodesChanged = new AtomicBoolean(true);
-    private final List<RestartingThread> helpers = new ArrayList<>();
+    private final List<BackgroundLoop> helpers = new ArrayList<>();
     private final long startNanos = System.nanoTime();
 
     /** A platform thread: a virtual one needs three context switches for each wait. */
@@ -91,9 +91,11 @@ public final class PeerLiveness implements AutoCloseable {
             throws IOException {
         var liveness = new PeerLiveness(context, port, listener);
         liveness.nodes.addHandler(liveness.new NodeChanges());
-        liveness.helpers.add(RestartingThread.start("suspicion-reporter", liveness.reporter::run));
         liveness.helpers.add(
-                RestartingThread.start("control-plane-check", liveness.controlPlane::run));
+                BackgroundLoop.restarting("suspicion-reporter", liveness.reporter::run).start());
+        liveness.helpers.add(
+                BackgroundLoop.restarting("control-plane-check", liveness.controlPlane::run)
+                        .start());
         liveness.thread.start();
         return liveness;
     }
@@ -111,19 +113,21 @@ public final class PeerLiveness implements AutoCloseable {
 
     /** Binds the UDP port, for an agent without the DNS server that would otherwise own it. */
     public void listen() {
-        PeriodicTask.Step step =
+        Step step =
                 () -> {
                     hintSocket.listen(this::receive);
                     return RETRY;
                 };
         helpers.add(
-                RestartingThread.start(
-                        "liveness-hints", () -> PeriodicTask.repeat(step, RETRY, new Wakeup())));
+                BackgroundLoop.restarting(
+                                "liveness-hints",
+                                () -> BackgroundLoop.repeat(step, RETRY, new Wakeup()))
+                        .start());
     }
 
     private void run() {
         try (prober) {
-            PeriodicTask.repeat(this::step, RETRY, new Wakeup());
+            BackgroundLoop.repeat(this::step, RETRY, new Wakeup());
         } catch (InterruptedException _) {
             log.atDebug().log("peer liveness stopped");
         } catch (IOException e) {
@@ -230,10 +234,10 @@ public final class PeerLiveness implements AutoCloseable {
     @Override
     public void close() {
         thread.interrupt();
-        helpers.forEach(RestartingThread::interrupt);
+        helpers.forEach(BackgroundLoop::stop);
         try {
             thread.join();
-            for (RestartingThread helper : helpers) {
+            for (BackgroundLoop helper : helpers) {
                 helper.join();
             }
         } catch (InterruptedException _) {

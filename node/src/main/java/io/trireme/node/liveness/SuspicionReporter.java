@@ -5,9 +5,9 @@ import io.trireme.api.names.SuspicionReport;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.client.informer.Informer;
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.NodeContext;
-import io.trireme.node.task.PeriodicTask;
-import io.trireme.node.task.Wakeup;
 
 import java.time.Duration;
 import java.util.List;
@@ -41,7 +41,7 @@ final class SuspicionReporter {
     }
 
     void run() throws InterruptedException {
-        PeriodicTask.repeat(this::sync, RETRY, wakeup);
+        BackgroundLoop.repeat(this::sync, RETRY, wakeup);
     }
 
     /** Returns the time until the next renewal. */

@@ -1,9 +1,9 @@
 package io.trireme.node.loadbalancer;
 
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.announce.Announcer;
 import io.trireme.node.announce.Candidacy;
 import io.trireme.node.announce.ExpiringAddresses;
-import io.trireme.node.task.Wakeup;
 
 import java.io.IOException;
 import java.net.InetAddress;

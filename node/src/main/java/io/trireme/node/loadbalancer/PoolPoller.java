@@ -2,7 +2,7 @@ package io.trireme.node.loadbalancer;
 
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
-import io.trireme.node.task.Wakeup;
+import io.trireme.common.loop.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

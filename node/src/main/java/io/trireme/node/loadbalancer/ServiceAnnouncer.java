@@ -3,7 +3,8 @@ package io.trireme.node.loadbalancer;
 import com.codahale.metrics.Gauge;
 
 import io.fabric8.kubernetes.api.model.Service;
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.NodeContext;
 import io.trireme.node.announce.Announcer;
 import io.trireme.node.announce.Candidacy;
@@ -13,7 +14,6 @@ import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.Nftables;
 import io.trireme.node.linux.SocketNamespace;
 import io.trireme.node.task.Deadline;
-import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,7 +53,7 @@ public final class ServiceAnnouncer implements AutoCloseable {
     private final AtomicBoolean tableMissing = new AtomicBoolean();
     private final ServiceView view;
     private final PoolPoller pool;
-    private final List<RestartingThread> threads;
+    private final List<BackgroundLoop> threads;
     private final Map<String, DeviceElection> elections = new TreeMap<>();
     private Deadline refresh = Deadline.now();
     private NodeDevices devices;
@@ -69,8 +69,8 @@ public final class ServiceAnnouncer implements AutoCloseable {
         this.pool = new PoolPoller(source, wakeup);
         this.threads =
                 List.of(
-                        new RestartingThread("load-balancer", this::run),
-                        new RestartingThread("load-balancer-pool", pool::run));
+                        BackgroundLoop.restarting("load-balancer", this::run),
+                        BackgroundLoop.restarting("load-balancer-pool", pool::run));
     }
 
     /**
@@ -89,7 +89,7 @@ public final class ServiceAnnouncer implements AutoCloseable {
         var announcer = new ServiceAnnouncer(context, host, source, proxyWorks);
         Gauge<Integer> count = () -> announcer.held.size();
         context.metrics().register("trireme_load_balancer_announced_addresses", count);
-        announcer.threads.forEach(RestartingThread::start);
+        announcer.threads.forEach(BackgroundLoop::start);
         return announcer;
     }
 
@@ -132,9 +132,9 @@ public final class ServiceAnnouncer implements AutoCloseable {
     }
 
     private void stopThreads() {
-        threads.forEach(RestartingThread::interrupt);
+        threads.forEach(BackgroundLoop::stop);
         try {
-            for (RestartingThread thread : threads) {
+            for (BackgroundLoop thread : threads) {
                 thread.join();
             }
         } catch (InterruptedException _) {

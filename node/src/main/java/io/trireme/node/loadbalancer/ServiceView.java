@@ -7,9 +7,9 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
-import io.trireme.node.task.Wakeup;
 
 import java.net.InetAddress;
 import java.util.List;

@@ -1,14 +1,15 @@
 package io.trireme.node.network;
 
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Step;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.NftObject;
 import io.trireme.node.linux.Nftables;
 import io.trireme.node.linux.SyncedTable;
 import io.trireme.node.linux.Transaction;
-import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,7 +62,7 @@ final class GuardTable implements AutoCloseable {
 
     /** Returns at once. Failures are logged and retried. */
     void start(Path marker) {
-        PeriodicTask.Step repair =
+        Step repair =
                 () -> {
                     sync();
                     // After the rules, so that a full disk does not hold them up.
@@ -70,7 +71,7 @@ final class GuardTable implements AutoCloseable {
                     }
                     return CHECK_INTERVAL;
                 };
-        tasks.start(name, () -> PeriodicTask.repeat(repair, RETRY, wakeup));
+        tasks.start(name, () -> BackgroundLoop.repeat(repair, RETRY, wakeup));
     }
 
     void watch(KernelMonitor kernel) {

@@ -1,5 +1,7 @@
 package io.trireme.node.network;
 
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.linux.CommandException;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.IpFamily;
@@ -7,8 +9,6 @@ import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.Links;
 import io.trireme.node.network.CniCache.Attachment;
 import io.trireme.node.task.Deadline;
-import io.trireme.node.task.PeriodicTask;
-import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,7 +62,7 @@ final class HostPortRepair {
     }
 
     void run(Duration interval) throws InterruptedException {
-        PeriodicTask.repeat(() -> sync() ? interval : TEARDOWN, TEARDOWN, wakeup);
+        BackgroundLoop.repeat(() -> sync() ? interval : TEARDOWN, TEARDOWN, wakeup);
     }
 
     /** Returns whether all rules were in place. */

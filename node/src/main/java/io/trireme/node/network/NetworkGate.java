@@ -1,7 +1,7 @@
 package io.trireme.node.network;
 
 import io.fabric8.kubernetes.api.model.Pod;
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.Work;
 
 import java.io.IOException;
 import java.util.List;
@@ -31,8 +31,7 @@ public interface NetworkGate {
     boolean mayStart(String podUid, boolean isStatic) throws InterruptedException;
 
     /** Runs the creation of a pod's sandbox, whose addresses the gate may choose. */
-    default void createSandbox(Pod pod, RestartingThread.Work creation)
-            throws IOException, InterruptedException {
+    default void createSandbox(Pod pod, Work creation) throws IOException, InterruptedException {
         creation.run();
     }
 

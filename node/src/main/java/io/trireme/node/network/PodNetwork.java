@@ -10,8 +10,8 @@ import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
-import io.trireme.client.retry.Backoff;
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Backoff;
 import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
 import io.trireme.node.linux.Commands;
@@ -69,7 +69,7 @@ public final class PodNetwork implements AutoCloseable {
     private final Tasks tasks = new Tasks();
     private final Semaphore wakeUp = new Semaphore(0);
     private final HealthTracker health = new HealthTracker(FAILURE_TOLERANCE);
-    private final RestartingThread thread = new RestartingThread("pod-network", this::run);
+    private final BackgroundLoop thread = BackgroundLoop.restarting("pod-network", this::run);
 
     /** The problems of the last sync, so that each is logged once. */
     private List<String> reported = List.of();
@@ -149,7 +149,7 @@ public final class PodNetwork implements AutoCloseable {
     /** Stops syncing, and leaves devices, routes and rules in place. */
     @Override
     public void close() {
-        thread.interrupt();
+        thread.stop();
         tasks.close();
         try {
             thread.join();

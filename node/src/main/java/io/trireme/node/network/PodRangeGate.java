@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.api.model.PodIP;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.Work;
 import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
 import io.trireme.node.RestoredVersion;
@@ -68,8 +68,7 @@ public final class PodRangeGate implements NetworkGate {
 
     /** A pod that starts from the saved state gets its previous addresses. */
     @Override
-    public void createSandbox(Pod pod, RestartingThread.Work creation)
-            throws IOException, InterruptedException {
+    public void createSandbox(Pod pod, Work creation) throws IOException, InterruptedException {
         if (RestoredVersion.isOn(pod)) {
             var addresses = pod.getStatus().getPodIPs().stream().map(PodIP::getIp).toList();
             previous.create(addresses, ranges(), creation);

@@ -1,6 +1,6 @@
 package io.trireme.node.network;
 
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.Work;
 import io.trireme.node.linux.IpPrefix;
 
 import java.io.IOException;
@@ -27,7 +27,7 @@ final class PreviousAddresses {
     /**
      * @param ranges the node's pod ranges, in the order of the CNI configuration
      */
-    void create(List<String> addresses, List<IpPrefix> ranges, RestartingThread.Work creation)
+    void create(List<String> addresses, List<IpPrefix> ranges, Work creation)
             throws IOException, InterruptedException {
         var positions = new HashMap<Path, byte[]>();
         turn.lockInterruptibly();

@@ -5,12 +5,12 @@ import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.informer.SharedInformers;
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.AgentWatch;
 import io.trireme.node.linux.BootId;
 import io.trireme.node.task.Deadline;
-import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -234,7 +234,7 @@ public final class OfflineStart implements AutoCloseable {
         tasks.start("state-saver", saver::run);
         tasks.start(
                 "state-use",
-                () -> PeriodicTask.repeat(this::recordUse, USE_RECORD_PERIOD, new Wakeup()));
+                () -> BackgroundLoop.repeat(this::recordUse, USE_RECORD_PERIOD, new Wakeup()));
     }
 
     private Duration recordUse() throws IOException {

@@ -9,8 +9,8 @@ import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.json.ObjectCodec;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.RestoredVersion;
-import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

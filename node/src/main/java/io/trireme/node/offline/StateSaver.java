@@ -11,10 +11,10 @@ import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.SharedInformers;
 import io.trireme.client.json.ObjectCodec;
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.AgentWatch;
 import io.trireme.node.RestoredVersion;
-import io.trireme.node.task.PeriodicTask;
-import io.trireme.node.task.Wakeup;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -94,7 +94,7 @@ final class StateSaver {
 
     /** Runs until it is interrupted. */
     void run() throws InterruptedException {
-        PeriodicTask.repeat(this::stepOrRest, Duration.ZERO, wakeup);
+        BackgroundLoop.repeat(this::stepOrRest, Duration.ZERO, wakeup);
     }
 
     /** Changes must not hasten the next attempt after a failure. */

@@ -3,7 +3,8 @@ package io.trireme.node.policy;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.api.pod.TrafficPolicy.Direction;
 import io.trireme.client.ObjectKey;
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.NodeContext;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.KernelMonitor;
@@ -15,7 +16,6 @@ import io.trireme.node.linux.Transaction;
 import io.trireme.node.network.DnsGate;
 import io.trireme.node.network.NetworkGate;
 import io.trireme.node.task.Deadline;
-import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,7 +57,7 @@ public final class PolicyEnforcer implements NetworkGate, DnsGate, AutoCloseable
     private final OwnedTable flushGuard;
     private final Wakeup wakeup = new Wakeup();
     private final AtomicBoolean checkRequested = new AtomicBoolean();
-    private final RestartingThread thread = new RestartingThread("network-policy", this::run);
+    private final BackgroundLoop thread = BackgroundLoop.restarting("network-policy", this::run);
 
     /** By pod uid, the latest last. */
     private final Map<String, Sandbox> sandboxes =
@@ -195,7 +195,7 @@ public final class PolicyEnforcer implements NetworkGate, DnsGate, AutoCloseable
     /** Stops updating the rules and leaves them in the kernel. */
     @Override
     public void close() {
-        thread.interrupt();
+        thread.stop();
         try {
             thread.join();
             flushGuard.remove();

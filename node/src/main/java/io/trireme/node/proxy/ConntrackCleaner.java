@@ -1,6 +1,6 @@
 package io.trireme.node.proxy;
 
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.Links;
@@ -56,7 +56,7 @@ final class ConntrackCleaner {
         }
     }
 
-    /** The work of a {@link RestartingThread}. After a failure, the batch is tried again. */
+    /** The work of a {@link BackgroundLoop}. After a failure, the batch is tried again. */
     void run() throws InterruptedException {
         while (true) {
             wakeUp.drainPermits();

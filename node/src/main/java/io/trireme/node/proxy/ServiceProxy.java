@@ -3,7 +3,7 @@ package io.trireme.node.proxy;
 import com.google.common.collect.Maps;
 
 import io.trireme.client.ObjectKey;
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.node.NodeContext;
 import io.trireme.node.linux.CommandException;
 import io.trireme.node.linux.Commands;
@@ -54,7 +54,7 @@ public final class ServiceProxy implements AutoCloseable {
     private final Sysctls sysctls;
     private final HealthTracker health = new HealthTracker(FAILURE_TOLERANCE);
     private final AtomicBoolean checkRequested = new AtomicBoolean();
-    private final List<RestartingThread> threads;
+    private final List<BackgroundLoop> threads;
 
     /** The last known state of the Node; the rules keep using it if the Node is deleted. */
     private LocalNode node;
@@ -90,8 +90,8 @@ public final class ServiceProxy implements AutoCloseable {
         this.node = new LocalNode(context.nodeName(), "", List.of());
         this.threads =
                 List.of(
-                        new RestartingThread("service-proxy", this::run),
-                        new RestartingThread("conntrack-cleaner", conntrack::run));
+                        BackgroundLoop.restarting("service-proxy", this::run),
+                        BackgroundLoop.restarting("conntrack-cleaner", conntrack::run));
     }
 
     /** Starts the proxy in this process's network namespace, and returns at once. */
@@ -112,7 +112,7 @@ public final class ServiceProxy implements AutoCloseable {
             Duration checkInterval) {
         var proxy = new ServiceProxy(context, commands, healthCheckAddress, config, checkInterval);
         proxy.changes.subscribe(proxy.metrics);
-        proxy.threads.forEach(RestartingThread::start);
+        proxy.threads.forEach(BackgroundLoop::start);
         return proxy;
     }
 
@@ -145,9 +145,9 @@ public final class ServiceProxy implements AutoCloseable {
     /** Stops updating the rules and leaves them in the kernel. */
     @Override
     public void close() {
-        threads.forEach(RestartingThread::interrupt);
+        threads.forEach(BackgroundLoop::stop);
         try {
-            for (RestartingThread thread : threads) {
+            for (BackgroundLoop thread : threads) {
                 thread.join();
             }
             healthChecks.close();

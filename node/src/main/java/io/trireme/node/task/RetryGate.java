@@ -1,6 +1,7 @@
 package io.trireme.node.task;
 
-import io.trireme.client.retry.Backoff;
+import io.trireme.common.loop.Backoff;
+import io.trireme.common.loop.Wakeup;
 
 import java.time.Duration;
 

@@ -1,6 +1,6 @@
 package io.trireme.node.task;
 
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.Work;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,14 +18,14 @@ public final class Tasks implements AutoCloseable {
     private volatile boolean closed;
 
     /** Runs the work once. Interrupting the returned thread cancels it. */
-    public Thread start(String name, RestartingThread.Work work) {
+    public Thread start(String name, Work work) {
         Thread thread = Thread.ofVirtual().name(name).unstarted(() -> run(work));
         threads.add(thread);
         thread.start();
         return thread;
     }
 
-    private void run(RestartingThread.Work work) {
+    private void run(Work work) {
         try {
             if (!closed) {
                 work.run();

@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
 
 import org.junit.jupiter.api.Test;
 
@@ -47,16 +47,17 @@ final class HintsTest {
         String name = "a".repeat(253);
         var received = new CopyOnWriteArrayList<String>();
         var listener =
-                RestartingThread.start(
-                        "listener",
-                        () -> {
-                            try {
-                                socket.listen(
-                                        (_, bytes) -> Hints.decode(bytes).ifPresent(received::add));
-                            } catch (IOException e) {
-                                throw new UncheckedIOException(e);
-                            }
-                        });
+                BackgroundLoop.restarting(
+                                "listener",
+                                () -> {
+                                    try {
+                                        socket.listen((_, bytes) ->
+                                                Hints.decode(bytes).ifPresent(received::add));
+                                    } catch (IOException e) {
+                                        throw new UncheckedIOException(e);
+                                    }
+                                })
+                        .start();
         try {
             await().atMost(Duration.ofMinutes(1))
                     .until(() -> {
@@ -64,7 +65,7 @@ final class HintsTest {
                         return received.contains(name);
                     });
         } finally {
-            listener.interrupt();
+            listener.stop();
             assertTrue(listener.join(Duration.ofMinutes(1)));
         }
     }

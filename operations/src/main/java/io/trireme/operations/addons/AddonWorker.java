@@ -3,8 +3,10 @@ package io.trireme.operations.addons;
 import com.google.common.base.Stopwatch;
 
 import io.trireme.api.text.Sha256;
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Step;
 import io.trireme.config.ConfigException;
-import io.trireme.config.loop.RetryLoop;
+import io.trireme.config.loop.FeatureLoops;
 import io.trireme.operations.addons.AddonStatus.Phase;
 import io.trireme.operations.addons.AddonStore.Spec;
 import io.trireme.operations.addons.AddonSync.OutdatedException;
@@ -32,7 +34,7 @@ final class AddonWorker implements ManifestBudget.Holder {
     private final String name;
     private final AddonSync.Parts parts;
     private final ManifestBudget budget;
-    private final RetryLoop loop;
+    private final BackgroundLoop loop;
     private volatile Spec latest;
     private Optional<Bundle> bundle = Optional.empty();
     private RenderedChart release = new RenderedChart("");
@@ -45,8 +47,8 @@ final class AddonWorker implements ManifestBudget.Holder {
         this.name = parts.ownership().addon();
         this.parts = parts;
         this.latest = spec;
-        RetryLoop.Step step = () -> budget.run(this, this::attempt);
-        this.loop = new RetryLoop("addon-" + name, "cannot sync the add-on", PAUSE_WAITING, step);
+        Step step = () -> budget.run(this, this::attempt);
+        this.loop = FeatureLoops.of("addon-" + name, "cannot sync the add-on", PAUSE_WAITING, step);
     }
 
     void start() {

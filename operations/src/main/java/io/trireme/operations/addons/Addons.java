@@ -7,8 +7,8 @@ import io.trireme.apiserver.ResourceCatalog;
 import io.trireme.client.ApiClient;
 import io.trireme.config.ConfigException;
 import io.trireme.config.admin.RejectedException;
+import io.trireme.config.loop.FeatureLoops;
 import io.trireme.config.loop.NextChange;
-import io.trireme.config.loop.RetryLoop;
 import io.trireme.config.report.Problem;
 import io.trireme.config.report.ServerReports;
 import io.trireme.config.report.StatusSource;
@@ -76,7 +76,7 @@ public final class Addons implements StatusSource {
     public AutoCloseable start(BooleanSupplier leads) {
         var controller = new AddonController(store, admin.get(), reader, this::isServed);
         var loop =
-                new RetryLoop(
+                FeatureLoops.of(
                         "addons", "cannot read the add-ons", POLL, () -> poll(controller, leads));
         loop.start();
         return () -> {

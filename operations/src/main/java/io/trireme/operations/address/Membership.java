@@ -6,7 +6,7 @@ import io.trireme.config.ServerConfig;
 import io.trireme.config.admin.AdminClient;
 import io.trireme.config.admin.ServerDiscovery;
 import io.trireme.config.admin.ServerDiscovery.Server;
-import io.trireme.config.loop.RetryLoop;
+import io.trireme.config.loop.FeatureLoops;
 import io.trireme.config.store.StoreSettings;
 import io.trireme.store.Members;
 import io.trireme.store.MembershipOutcome;
@@ -151,7 +151,7 @@ public final class Membership {
     /** Calls {@link #recordOwnAddress}, and retries a failure, until the result is closed. */
     public static AutoCloseable startRecordingOwnAddress(ServerConfig config, Members members) {
         var loop =
-                new RetryLoop(
+                FeatureLoops.of(
                         "own-address",
                         "new peer address not recorded; will retry",
                         Duration.ofSeconds(1),

@@ -7,9 +7,10 @@ import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.config.HostPort;
 import io.trireme.config.ServerConfig;
-import io.trireme.config.loop.RetryLoop;
+import io.trireme.config.loop.FeatureLoops;
 import io.trireme.config.pki.Issued;
 
 import tools.jackson.databind.JsonNode;
@@ -39,9 +40,9 @@ public record ClusterInfoAddress(
     private static final Pattern SERVER = Pattern.compile("(?<=https://)[^\\s\"'/]+");
     private static final Duration PERIOD = Duration.ofSeconds(3);
 
-    public RetryLoop start(BooleanSupplier leads) {
+    public BackgroundLoop start(BooleanSupplier leads) {
         var loop =
-                new RetryLoop(
+                FeatureLoops.of(
                         "cluster-info",
                         "cannot update cluster-info",
                         Duration.ofSeconds(30),

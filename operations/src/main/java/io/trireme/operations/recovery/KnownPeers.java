@@ -1,9 +1,10 @@
 package io.trireme.operations.recovery;
 
 import io.trireme.api.io.Durable;
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.config.HostPort;
 import io.trireme.config.ServerConfig;
-import io.trireme.config.loop.RetryLoop;
+import io.trireme.config.loop.FeatureLoops;
 import io.trireme.store.Members;
 import io.trireme.store.ratis.config.StoreConfig;
 
@@ -35,9 +36,9 @@ public final class KnownPeers {
     }
 
     /** Keeps the copy current until the result is closed. */
-    public RetryLoop follow(Members members) {
+    public BackgroundLoop follow(Members members) {
         var loop =
-                new RetryLoop(
+                FeatureLoops.of(
                         "known-peers",
                         "cannot record the members' addresses; a self-repair depends on the setting members",
                         Duration.ofMinutes(1),

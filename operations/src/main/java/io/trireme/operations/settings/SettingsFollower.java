@@ -1,6 +1,7 @@
 package io.trireme.operations.settings;
 
 import io.trireme.api.io.Durable;
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.config.ClusterSettings;
 import io.trireme.config.ConfigException;
 import io.trireme.config.ConfigKeys;
@@ -8,7 +9,7 @@ import io.trireme.config.ConfigSource;
 import io.trireme.config.SettingValue;
 import io.trireme.config.SettingsCopy;
 import io.trireme.config.SettingsReport;
-import io.trireme.config.loop.RetryLoop;
+import io.trireme.config.loop.FeatureLoops;
 import io.trireme.config.stored.FileSeal;
 import io.trireme.config.stored.SettingsStore;
 import io.trireme.protection.encryption.Encryption;
@@ -53,8 +54,8 @@ public final class SettingsFollower implements AutoCloseable {
     /** This file exists until a quorum has confirmed a copy that was taken at a start. */
     private final Path unconfirmed;
 
-    private final RetryLoop loop =
-            new RetryLoop("settings", "cannot follow the cluster settings", PERIOD, this::step);
+    private final BackgroundLoop loop =
+            FeatureLoops.of("settings", "cannot follow the cluster settings", PERIOD, this::step);
 
     // Set before the loop starts, and then owned by it.
     private BooleanSupplier changing = () -> false;

@@ -5,7 +5,7 @@ import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.InformerOptions;
-import io.trireme.config.loop.RetryLoop;
+import io.trireme.config.loop.FeatureLoops;
 import io.trireme.node.NodeContext;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -36,7 +36,7 @@ public final class FactsPublisher {
     /** It shares the kubelet's informer. */
     public static AutoCloseable start(NodeContext context, Path data) {
         var loop =
-                new RetryLoop(
+                FeatureLoops.of(
                         "installation",
                         "cannot record the installation in the Node",
                         PERIOD,

@@ -1,5 +1,6 @@
 package io.trireme.store.ratis;
 
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreTimeouts;
 
@@ -40,10 +41,10 @@ final class CheckQuorum {
     /**
      * @param onFault told if the watch ends by a fault
      */
-    static MaintenanceLoop watch(
+    static BackgroundLoop watch(
             StoreConfig config, Leadership leadership, Consumer<Throwable> onFault) {
         StoreTimeouts timeouts = config.timeouts();
-        return MaintenanceLoop.start(
+        return MemberLoops.start(
                 "store-" + config.self() + "-lone-leader",
                 timeouts.electionTimeoutMin().dividedBy(2),
                 new CheckQuorum(config.self(), leadership, timeouts)::look,

@@ -1,5 +1,6 @@
 package io.trireme.store.ratis;
 
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.store.StoreException;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.DataFolder;
@@ -37,7 +38,7 @@ final class HistoryWatch implements AutoCloseable {
      */
     private final PeerClient client;
 
-    private final MaintenanceLoop loop;
+    private final BackgroundLoop loop;
     private long rounds;
 
     /** Guards the file and the fields below, so that nothing is written after {@link #close}. */
@@ -59,7 +60,7 @@ final class HistoryWatch implements AutoCloseable {
         this.guard = guard;
         this.client = new PeerClient(member.tls(), PeerProtocol.messageBytesMax(config.limits()));
         this.loop =
-                MaintenanceLoop.start(
+                MemberLoops.start(
                         "store-" + config.self() + "-history", PAUSE, this::round, onFault);
     }
 

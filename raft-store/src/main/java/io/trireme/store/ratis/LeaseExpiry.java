@@ -2,6 +2,7 @@ package io.trireme.store.ratis;
 
 import com.google.common.util.concurrent.Futures;
 
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.store.StoreException;
 import io.trireme.store.core.Command;
 import io.trireme.store.core.Lease;
@@ -12,7 +13,6 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -62,19 +62,19 @@ final class LeaseExpiry {
     /**
      * @param onFault told if leases end no more
      */
-    static MaintenanceLoop start(
+    static BackgroundLoop start(
             String self,
             LeaseClock clock,
             BooleanSupplier leads,
             Consumer<Command> proposer,
             Consumer<Throwable> onFault) {
         var expiry = new LeaseExpiry(self, clock, leads, proposer);
-        return MaintenanceLoop.startPaced(
+        return MemberLoops.startPaced(
                 "store-" + self + "-leases",
                 ROUND,
                 () -> {
                     expiry.round();
-                    return Optional.of(clock.anyEndsWithin(IDLE_ROUND) ? ROUND : IDLE_ROUND);
+                    return clock.anyEndsWithin(IDLE_ROUND) ? ROUND : IDLE_ROUND;
                 },
                 onFault);
     }

@@ -1,5 +1,6 @@
 package io.trireme.store.ratis;
 
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.RaftFiles;
 import io.trireme.store.ratis.leader.LogInternals;
@@ -39,10 +40,10 @@ final class LogRetention {
         this.keptBytes = keptBytes;
     }
 
-    static MaintenanceLoop start(
+    static BackgroundLoop start(
             StoreConfig config, RaftMember member, Consumer<Throwable> onFault) {
         var retention = new LogRetention(member, config.limits().snapshotBytes() / 4);
-        return MaintenanceLoop.start(
+        return MemberLoops.start(
                 "store-" + config.self() + "-log-retention", INTERVAL, retention::run, onFault);
     }
 

@@ -1,5 +1,7 @@
 package io.trireme.store.ratis;
 
+import io.trireme.common.loop.BackgroundLoop;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -32,14 +34,13 @@ final class RatisShutdownMonitor {
      * @param stopped whether Ratis runs this member no more; asked each second
      * @param onFault told once, when it has been so for {@value #ROUNDS} s
      */
-    static MaintenanceLoop watch(
-            String self, BooleanSupplier stopped, Consumer<Throwable> onFault) {
+    static BackgroundLoop watch(String self, BooleanSupplier stopped, Consumer<Throwable> onFault) {
         return watch(self, stopped, onFault, ROUND);
     }
 
-    static MaintenanceLoop watch(
+    static BackgroundLoop watch(
             String self, BooleanSupplier stopped, Consumer<Throwable> onFault, Duration round) {
-        return MaintenanceLoop.start(
+        return MemberLoops.start(
                 "store-" + self + "-unasked-stop",
                 round,
                 new RatisShutdownMonitor(stopped)::look,

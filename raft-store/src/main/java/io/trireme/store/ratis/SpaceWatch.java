@@ -1,5 +1,6 @@
 package io.trireme.store.ratis;
 
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.store.Revision;
 import io.trireme.store.StoreException;
 import io.trireme.store.core.Command;
@@ -55,7 +56,7 @@ final class SpaceWatch {
      *
      * @param onFault told when the watch ends by a fault; a member without it must not go on
      */
-    static MaintenanceLoop start(
+    static BackgroundLoop start(
             StoreConfig config,
             RocksRows rows,
             RisingNumber applied,
@@ -63,7 +64,7 @@ final class SpaceWatch {
             Consumer<Command> proposer,
             Consumer<Throwable> onFault) {
         var watch = new SpaceWatch(config, rows, leads, proposer);
-        return MaintenanceLoop.start(
+        return MemberLoops.start(
                 "store-" + config.self() + "-space",
                 Duration.ofMillis(ROUND_MILLIS),
                 () -> {

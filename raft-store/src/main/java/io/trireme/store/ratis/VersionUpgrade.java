@@ -1,5 +1,7 @@
 package io.trireme.store.ratis;
 
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Step;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.Members.Member;
 import io.trireme.store.StoreActivity;
@@ -44,15 +46,16 @@ final class VersionUpgrade {
     }
 
     /** Starts raising the version when that is due. The thread ends at this build's version. */
-    MaintenanceLoop watch(String self, Consumer<Throwable> onFault) {
+    BackgroundLoop watch(String self, Consumer<Throwable> onFault) {
         long started = System.nanoTime();
-        return MaintenanceLoop.startPaced(
+        return MemberLoops.startPaced(
                 "store-" + self + "-version",
                 VersionPlan.PAUSE_MIN,
                 () -> {
                     raiseIfDue(self);
                     return VersionPlan.findPause(
-                            version.get(), Duration.ofNanos(System.nanoTime() - started));
+                                    version.get(), Duration.ofNanos(System.nanoTime() - started))
+                            .orElse(Step.LAST);
                 },
                 onFault);
     }

@@ -1,5 +1,6 @@
 package io.trireme.config.loop;
 
+import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.store.Bytes;
 import io.trireme.store.KeyRange;
 import io.trireme.store.Revision;
@@ -9,8 +10,8 @@ import io.trireme.store.Watch;
 import java.time.Duration;
 
 /**
- * The next change of some keys in this member's store. A {@link RetryLoop} without work waits for
- * it instead of polling. Create it before reading the keys, so that no change falls in between.
+ * The next change of some keys in this member's store. A {@link BackgroundLoop} without work waits
+ * for it instead of polling. Create it before reading the keys, so that no change falls in between.
  */
 public record NextChange(Store store, KeyRange keys, Revision from, Duration limit) {
     /** Bounds the delay of work that no key announces, such as after a member's removal. */

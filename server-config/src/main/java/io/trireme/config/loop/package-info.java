@@ -1,2 +1,2 @@
-/** The thread on which a feature of a server repeats its work. */
+/** The loop in which a feature of a server repeats its work. */
 package io.trireme.config.loop;

@@ -2,8 +2,8 @@ package io.trireme.server.roles;
 
 import static java.util.Objects.requireNonNull;
 
-import io.trireme.client.retry.Backoff;
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Backoff;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +36,7 @@ final class LeaderRebalancer implements AutoCloseable {
     private final List<Role> roles;
     private final BooleanSupplier alone;
     private final Duration steady;
-    private final RestartingThread thread;
+    private final BackgroundLoop thread;
 
     /**
      * @param roles this server's, the one that it prefers first
@@ -53,7 +53,7 @@ final class LeaderRebalancer implements AutoCloseable {
         this.roles = List.copyOf(roles);
         this.alone = requireNonNull(alone, "alone");
         this.steady = requireNonNull(steady, "steady");
-        this.thread = new RestartingThread("roles-spread", this::run);
+        this.thread = BackgroundLoop.restarting("roles-spread", this::run);
     }
 
     void start() {
@@ -86,6 +86,6 @@ final class LeaderRebalancer implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        thread.stop();
     }
 }

@@ -2,7 +2,7 @@ package io.trireme.server.roles;
 
 import static java.util.Objects.requireNonNull;
 
-import io.trireme.client.retry.Backoff;
+import io.trireme.common.loop.Backoff;
 import io.trireme.config.HostPort;
 import io.trireme.election.Rivals;
 import io.trireme.store.Members;

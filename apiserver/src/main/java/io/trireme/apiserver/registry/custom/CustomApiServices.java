@@ -9,12 +9,12 @@ import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.ServedResources;
 import io.trireme.apiserver.registry.object.StoredObject;
 import io.trireme.apiserver.registry.object.Trees;
-import io.trireme.apiserver.registry.write.Chore;
 import io.trireme.apiserver.registry.write.Creation;
 import io.trireme.apiserver.registry.write.DeleteOptions;
 import io.trireme.apiserver.registry.write.Deletion;
 import io.trireme.apiserver.registry.write.Updating;
 import io.trireme.apiserver.registry.write.WriteContext;
+import io.trireme.common.loop.Work;
 import io.trireme.store.Store;
 import io.trireme.store.StoreStatus;
 
@@ -27,7 +27,7 @@ import java.util.TreeMap;
  * the last definition of that version. Of several servers the one whose store leads does it. One
  * that does not bear the label is somebody's own and is left alone.
  */
-public final class CustomApiServices implements Chore {
+public final class CustomApiServices implements Work {
     private final Store store;
     private final Resource apiServices;
     private final ServedResources served;
@@ -51,7 +51,7 @@ public final class CustomApiServices implements Chore {
     }
 
     @Override
-    public void round() throws InterruptedException {
+    public void run() throws InterruptedException {
         if (store.status().role() != StoreStatus.Role.LEADER) {
             return;
         }

@@ -9,10 +9,10 @@ import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.ServedResources;
 import io.trireme.apiserver.registry.object.StoredObject;
 import io.trireme.apiserver.registry.read.Listing;
-import io.trireme.apiserver.registry.write.Chore;
 import io.trireme.apiserver.registry.write.DeleteOptions;
 import io.trireme.apiserver.registry.write.Deletion;
 import io.trireme.apiserver.registry.write.WriteContext;
+import io.trireme.common.loop.Work;
 
 import tools.jackson.databind.node.ObjectNode;
 
@@ -33,7 +33,7 @@ import java.util.concurrent.Executors;
  * when nothing is left of it. Definitions take turns, so that a large one holds up no other; in a
  * round each object is tried once, and one that cannot be deleted is left to the next round.
  */
-public final class DefinitionCleanup implements Chore {
+public final class DefinitionCleanup implements Work {
     /** How many objects of a definition go before the next one has its turn. */
     private static final int TURN_OBJECTS_MAX = 1000;
 
@@ -62,7 +62,7 @@ public final class DefinitionCleanup implements Chore {
      * @throws RuntimeException the first failure, after all else has been done
      */
     @Override
-    public void round() throws InterruptedException {
+    public void run() throws InterruptedException {
         var factory = Thread.ofVirtual().name("definition-cleanup-", 0).factory();
         try (var threads = Executors.newFixedThreadPool(DELETES_AT_ONCE_MAX, factory)) {
             var round = new Round(threads);

@@ -3,7 +3,7 @@ package io.trireme.apiserver.registry.custom;
 import io.trireme.api.definition.DefinitionStatus;
 import io.trireme.apiserver.registry.object.Clock;
 import io.trireme.apiserver.registry.object.ObjectMeta;
-import io.trireme.apiserver.registry.write.Chore;
+import io.trireme.common.loop.Work;
 
 import tools.jackson.databind.node.ObjectNode;
 
@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * does. Nothing that takes long is done beside it, so that a new definition is served soon; those
  * that are being deleted are {@link DefinitionCleanup}'s.
  */
-public final class DefinitionUpkeep implements Chore {
+public final class DefinitionUpkeep implements Work {
     private final StoredDefinitions definitions;
     private final Clock clock;
 
@@ -30,7 +30,7 @@ public final class DefinitionUpkeep implements Chore {
     }
 
     @Override
-    public void round() throws InterruptedException {
+    public void run() throws InterruptedException {
         // Names conflict only within a group.
         var groups = new TreeMap<String, List<ObjectNode>>();
         for (var crd : definitions.kept()) {

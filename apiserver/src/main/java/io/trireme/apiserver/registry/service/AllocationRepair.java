@@ -7,7 +7,7 @@ import io.trireme.apiserver.registry.object.Clock;
 import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.StoredObject;
 import io.trireme.apiserver.registry.read.Listing;
-import io.trireme.apiserver.registry.write.Chore;
+import io.trireme.common.loop.Work;
 import io.trireme.store.Bytes;
 import io.trireme.store.Compare;
 import io.trireme.store.KeyRange;
@@ -41,7 +41,7 @@ import java.util.TreeSet;
  * <p>The server whose store leads looks at everything once a minute, beginning with its first
  * round.
  */
-final class AllocationRepair implements Chore {
+final class AllocationRepair implements Work {
     private static final Logger log = LoggerFactory.getLogger(AllocationRepair.class);
 
     /** Rounds of five seconds. */
@@ -108,7 +108,7 @@ final class AllocationRepair implements Chore {
     }
 
     @Override
-    public void round() throws InterruptedException {
+    public void run() throws InterruptedException {
         boolean due = rounds++ % ROUNDS_BETWEEN == 0;
         if (!due || store.status().role() != StoreStatus.Role.LEADER) {
             return;

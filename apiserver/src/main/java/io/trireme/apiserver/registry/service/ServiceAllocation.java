@@ -5,9 +5,9 @@ import io.trireme.apiserver.registry.object.Clock;
 import io.trireme.apiserver.registry.object.Effects;
 import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.read.Listing;
-import io.trireme.apiserver.registry.write.Chore;
 import io.trireme.apiserver.registry.write.Housekeeping;
 import io.trireme.apiserver.registry.write.Updating;
+import io.trireme.common.loop.Work;
 import io.trireme.store.Store;
 
 import tools.jackson.databind.node.ObjectNode;
@@ -62,13 +62,13 @@ public final class ServiceAllocation implements Effects {
     }
 
     /** Says which ServiceCIDRs are ready. */
-    public Chore rangeUpkeep(Updating updating, Listing listing) {
+    public Work rangeUpkeep(Updating updating, Listing listing) {
         return new ServiceRangeMaintenance(
                 store, cidrs, published.resource(), ranges, updating, listing, clock);
     }
 
     /** Keeps ServiceCIDRs and what is taken of them in order; not started yet. */
-    public Housekeeping upkeep(Resource services, Chore rangeUpkeep, Listing listing) {
+    public Housekeeping upkeep(Resource services, Work rangeUpkeep, Listing listing) {
         var repair =
                 new AllocationRepair(
                         store,

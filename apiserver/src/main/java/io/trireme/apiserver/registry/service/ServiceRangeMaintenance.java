@@ -9,9 +9,9 @@ import io.trireme.apiserver.registry.object.ObjectMeta;
 import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.StoredObject;
 import io.trireme.apiserver.registry.read.Listing;
-import io.trireme.apiserver.registry.write.Chore;
 import io.trireme.apiserver.registry.write.Updating;
 import io.trireme.apiserver.registry.write.WriteContext;
+import io.trireme.common.loop.Work;
 import io.trireme.store.Store;
 import io.trireme.store.StoreStatus;
 
@@ -27,7 +27,7 @@ import java.util.Optional;
  * in no other range. A terminating range gets no new allocations ({@link ServiceRanges}), so its
  * usage can only fall. It runs on the Raft leader.
  */
-final class ServiceRangeMaintenance implements Chore {
+final class ServiceRangeMaintenance implements Work {
     static final String FINALIZER = "networking.k8s.io/service-cidr-finalizer";
 
     /** The names under which Kubernetes owns these fields. */
@@ -62,7 +62,7 @@ final class ServiceRangeMaintenance implements Chore {
 
     /** One after the other, so that the later one sees what the earlier one has said. */
     @Override
-    public synchronized void round() throws InterruptedException {
+    public synchronized void run() throws InterruptedException {
         if (store.status().role() != StoreStatus.Role.LEADER) {
             return;
         }

@@ -1,17 +1,19 @@
 package io.trireme.apiserver.registry.write;
 
+import io.trireme.common.loop.Work;
+
 import java.util.List;
 
 /** What must be done, one after the other, before a server can serve. */
-public record FirstSteps(List<Chore> steps) implements Chore {
+public record FirstSteps(List<Work> steps) implements Work {
     public FirstSteps {
         steps = List.copyOf(steps);
     }
 
     @Override
-    public void round() throws InterruptedException {
+    public void run() throws InterruptedException {
         for (var step : steps) {
-            step.round();
+            step.run();
         }
     }
 }

@@ -1,6 +1,8 @@
 package io.trireme.apiserver.registry.write;
 
 import io.trireme.api.status.ApiStatusException;
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Work;
 import io.trireme.store.StoreException;
 
 import org.slf4j.Logger;
@@ -14,64 +16,58 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * What the registry does of its own, on one thread: makes the objects that every cluster has, then
- * runs its chores in rounds. Whatever a chore throws is logged and harms neither the others nor the
- * next round; only {@link #close} ends the thread.
+ * The registry's own work, on one thread: it creates the objects that every cluster has, and then
+ * runs its tasks in rounds. A task's failure is logged, and harms neither the others nor the next
+ * round.
  */
 public final class Housekeeping implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Housekeeping.class);
     private static final Duration BOOTSTRAP_PAUSE = Duration.ofMillis(250);
 
-    private final Chore bootstrap;
-    private final List<Chore> chores;
+    private final Work bootstrap;
+    private final List<Work> tasks;
     private final Duration roundPause;
-    private final Thread thread;
+    private final BackgroundLoop loop;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
 
+    private volatile boolean closed;
+    private volatile boolean asked;
+
     // Guarded by lock.
-    private boolean closed;
-    private boolean asked;
     private long begun;
     private long finished;
-    private String notReady = "not started";
+
+    private volatile String notReady = "not started";
 
     /**
      * @param name of the thread
      * @param bootstrap comes first, and again every 250 ms until it succeeded once
-     * @param chores run one after the other in each round
+     * @param tasks run one after the other in each round
      * @param roundPause before each round, the first too
      */
-    public Housekeeping(String name, Chore bootstrap, List<Chore> chores, Duration roundPause) {
+    public Housekeeping(String name, Work bootstrap, List<Work> tasks, Duration roundPause) {
         this.bootstrap = bootstrap;
-        this.chores = List.copyOf(chores);
+        this.tasks = List.copyOf(tasks);
         this.roundPause = roundPause;
-        thread = Thread.ofPlatform().name(name).daemon().unstarted(this::run);
+        loop =
+                BackgroundLoop.retrying(
+                        name, "housekeeping failed", roundPause, _ -> false, this::step);
     }
 
     public void start() {
-        thread.start();
+        loop.start();
     }
 
     /** Empty once the bootstrap objects are there. */
     public String reasonNotReady() {
-        lock.lock();
-        try {
-            return notReady;
-        } finally {
-            lock.unlock();
-        }
+        return notReady;
     }
 
     /** Lets a round begin without a pause before it. */
     public void wake() {
-        lock.lock();
-        try {
-            asked = true;
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
+        asked = true;
+        loop.wake();
     }
 
     /**
@@ -94,75 +90,58 @@ public final class Housekeeping implements AutoCloseable {
         }
     }
 
-    private void run() {
-        try {
-            makeObjects();
-            while (true) {
-                pause(roundPause);
-                begin();
-                for (var chore : chores) {
-                    var failure = failureOf(chore);
-                    failure.ifPresent(cause -> tell(Level.WARN, chore, cause));
-                }
-                finish();
-            }
-        } catch (InterruptedException e) {
-            // close() asked for the end.
+    private Duration step() throws InterruptedException {
+        if (!notReady.isEmpty()) {
+            return createObjects();
         }
+        change(() -> begun++);
+        for (var task : tasks) {
+            failureOf(task).ifPresent(cause -> logFailure(Level.WARN, task, cause));
+        }
+        change(() -> finished++);
+        return roundPause;
     }
 
-    private void begin() {
-        lock.lock();
-        try {
-            begun++;
-            asked = false;
-        } finally {
-            lock.unlock();
+    private Duration createObjects() throws InterruptedException {
+        var failure = failureOf(bootstrap);
+        if (failure.isEmpty()) {
+            notReady = "";
+            return asked ? Duration.ZERO : roundPause;
         }
+        String why = "bootstrap objects cannot be created: " + sentence(failure.get());
+        if (!why.equals(notReady)) {
+            notReady = why;
+            // Servers that start together have no leader yet, and race for the same objects.
+            logFailure(Level.INFO, bootstrap, failure.get());
+        }
+        return BOOTSTRAP_PAUSE;
     }
 
-    private void finish() {
+    private void change(Runnable update) {
         lock.lock();
         try {
-            finished++;
+            update.run();
             changed.signalAll();
         } finally {
             lock.unlock();
         }
     }
 
-    private void makeObjects() throws InterruptedException {
-        while (true) {
-            var failure = failureOf(bootstrap);
-            if (failure.isEmpty()) {
-                report("");
-                return;
-            }
-            String why = "bootstrap objects cannot be created: " + sentence(failure.get());
-            if (!why.equals(reasonNotReady())) {
-                report(why);
-                // Servers that start together have no leader yet, and race for the same objects.
-                tell(Level.INFO, bootstrap, failure.get());
-            }
-            pause(BOOTSTRAP_PAUSE);
-        }
-    }
-
-    /** Runs one round of a chore; what it threw, if anything. */
-    private static Optional<Throwable> failureOf(Chore chore) throws InterruptedException {
+    /** Runs a task, and returns what it threw. */
+    private static Optional<Throwable> failureOf(Work task) throws InterruptedException {
         try {
-            chore.round();
+            task.run();
             return Optional.empty();
         } catch (RuntimeException | Error e) {
             return Optional.of(e);
         }
     }
 
-    private void tell(Level expected, Chore chore, Throwable cause) {
-        String name = chore.getClass().getSimpleName();
+    private void logFailure(Level expected, Work task, Throwable cause) {
+        String name = task.getClass().getSimpleName();
         if (isExpected(cause)) {
             // What close() interrupts fails, too, and needs nobody's attention.
-            log.atLevel(isClosed() ? Level.DEBUG : expected)
+            log.atLevel(closed ? Level.DEBUG : expected)
                     .addKeyValue("task", name)
                     .addKeyValue("reason", cause.getMessage())
                     .log("housekeeping failed; will retry");
@@ -183,53 +162,9 @@ public final class Housekeeping implements AutoCloseable {
         return isExpected(cause) ? cause.getMessage() : cause.toString();
     }
 
-    private boolean isClosed() {
-        lock.lock();
-        try {
-            return closed;
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private void report(String reason) {
-        lock.lock();
-        try {
-            notReady = reason;
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private void pause(Duration time) throws InterruptedException {
-        lock.lockInterruptibly();
-        try {
-            long nanos = time.toNanos();
-            while (!closed && !asked && nanos > 0) {
-                nanos = changed.awaitNanos(nanos);
-            }
-            if (closed) {
-                throw new InterruptedException("closed");
-            }
-        } finally {
-            lock.unlock();
-        }
-    }
-
     @Override
     public void close() {
-        lock.lock();
-        try {
-            closed = true;
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
-        thread.interrupt();
-        try {
-            thread.join(Duration.ofSeconds(5));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        change(() -> closed = true);
+        loop.close();
     }
 }

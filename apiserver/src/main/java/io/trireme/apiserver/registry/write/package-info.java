@@ -5,6 +5,6 @@
  * io.trireme.apiserver.registry.write.Updating}, {@link
  * io.trireme.apiserver.registry.write.Deletion}). The server writes its own objects through the
  * same path ({@link io.trireme.apiserver.registry.write.SystemObjects}), in periodic tasks ({@link
- * io.trireme.apiserver.registry.write.Chore}).
+ * io.trireme.common.loop.Work}).
  */
 package io.trireme.apiserver.registry.write;

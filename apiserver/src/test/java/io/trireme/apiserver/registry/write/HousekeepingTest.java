@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.common.loop.Work;
+
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,9 +21,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class HousekeepingTest {
     private static final Duration PAUSE = Duration.ofMillis(1);
     private static final Duration LIMIT = Duration.ofSeconds(20);
-    private static final Chore NOTHING = () -> {};
+    private static final Work NOTHING = () -> {};
 
-    static List<Chore> faults() {
+    static List<Work> faults() {
         return List.of(
                 () -> {
                     throw new IllegalStateException("a bug");
@@ -33,13 +35,13 @@ final class HousekeepingTest {
 
     @ParameterizedTest
     @MethodSource("faults")
-    void choreThatThrewRunsAgainInTheNextRound(Chore fault) throws InterruptedException {
+    void choreThatThrewRunsAgainInTheNextRound(Work fault) throws InterruptedException {
         var rounds = new AtomicInteger();
         var worked = new CountDownLatch(1);
-        Chore once =
+        Work once =
                 () -> {
                     if (rounds.incrementAndGet() == 1) {
-                        fault.round();
+                        fault.run();
                     }
                     worked.countDown();
                 };
@@ -51,8 +53,7 @@ final class HousekeepingTest {
 
     @ParameterizedTest
     @MethodSource("faults")
-    void choreThatThrowsDoesNotKeepTheOthersFromTheirRound(Chore fault)
-            throws InterruptedException {
+    void choreThatThrowsDoesNotKeepTheOthersFromTheirRound(Work fault) throws InterruptedException {
         var rounds = new CountDownLatch(3);
         try (var housekeeping =
                 new Housekeeping("test", NOTHING, List.of(fault, rounds::countDown), PAUSE)) {
@@ -65,7 +66,7 @@ final class HousekeepingTest {
     void bootstrapThatThrowsIsToldAndTriedAgain() throws InterruptedException {
         var failed = new CountDownLatch(1);
         var mended = new CountDownLatch(1);
-        Chore bootstrap =
+        Work bootstrap =
                 () -> {
                     if (failed.getCount() > 0) {
                         failed.countDown();

@@ -9,7 +9,7 @@ import io.trireme.client.ListOptions;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.client.informer.Informer;
-import io.trireme.client.retry.Backoff;
+import io.trireme.common.loop.Backoff;
 import io.trireme.controllers.device.ClaimWriter;
 import io.trireme.controllers.device.PodResourceClaims;
 import io.trireme.controllers.device.ResourceClaim;

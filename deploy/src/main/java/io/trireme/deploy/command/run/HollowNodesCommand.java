@@ -4,7 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 
 import io.trireme.client.ApiClient;
 import io.trireme.client.tls.TlsContexts;
-import io.trireme.config.loop.RetryLoop;
+import io.trireme.config.loop.FeatureLoops;
 import io.trireme.config.pki.CertificateCheck;
 import io.trireme.deploy.command.Foreground;
 import io.trireme.deploy.command.WaitOption;
@@ -117,7 +117,7 @@ public final class HollowNodesCommand implements Callable<Integer> {
             startup.openAgentWatches().forEach(opened::push);
         }
         var reloading =
-                new RetryLoop(
+                FeatureLoops.of(
                         "certificate-reload",
                         "cannot reload the nodes' certificates",
                         RELOAD_PAUSE,

@@ -31,7 +31,7 @@ public final class SystemCalls {
         return SystemCalls::now;
     }
 
-    @Replaces("io.trireme.config.loop.RetryLoop")
+    @Replaces("io.trireme.common.loop.BackgroundLoop")
     public static long cpuNanos() {
         return 0;
     }

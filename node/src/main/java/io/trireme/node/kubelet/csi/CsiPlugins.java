@@ -6,14 +6,14 @@ import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.Informer;
-import io.trireme.client.retry.Backoff;
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Backoff;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.NodeContext;
 import io.trireme.node.kubelet.plugin.PluginHandler;
 import io.trireme.node.kubelet.plugin.RegistrationException;
 import io.trireme.node.task.Deadline;
-import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,7 +73,7 @@ public final class CsiPlugins implements PluginHandler, AutoCloseable {
 
     public void start() {
         tasks.start(
-                "csi-node-poll", () -> PeriodicTask.repeat(this::poll, NODE_POLL, new Wakeup()));
+                "csi-node-poll", () -> BackgroundLoop.repeat(this::poll, NODE_POLL, new Wakeup()));
         tasks.start("csi-node", this::publishForever);
     }
 

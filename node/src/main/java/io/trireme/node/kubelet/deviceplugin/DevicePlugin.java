@@ -2,7 +2,7 @@ package io.trireme.node.kubelet.deviceplugin;
 
 import com.google.common.collect.Maps;
 
-import io.trireme.client.retry.Backoff;
+import io.trireme.common.loop.Backoff;
 import io.trireme.node.kubelet.deviceplugin.v1beta1.DevicePluginApi;
 import io.trireme.node.kubelet.deviceplugin.v1beta1.DevicePluginApi.Choice;
 import io.trireme.node.kubelet.deviceplugin.v1beta1.DevicePluginApi.ContainerResponse;

@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoopGroup;
 import io.trireme.api.text.GoText;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.kubelet.deviceplugin.v1beta1.DevicePluginApi;
 import io.trireme.node.kubelet.deviceplugin.v1beta1.DevicePluginApi.Empty;
 import io.trireme.node.kubelet.deviceplugin.v1beta1.DevicePluginApi.RegisterRequest;
@@ -20,7 +21,6 @@ import io.trireme.node.kubelet.plugin.SocketServer;
 import io.trireme.node.kubelet.status.Machine;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

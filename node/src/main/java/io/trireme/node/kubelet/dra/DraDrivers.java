@@ -5,15 +5,15 @@ import io.trireme.api.names.Names;
 import io.trireme.api.text.GoText;
 import io.trireme.client.DeleteOptions;
 import io.trireme.client.ListOptions;
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.NodeContext;
 import io.trireme.node.kubelet.plugin.DeviceException;
 import io.trireme.node.kubelet.plugin.PluginHandler;
 import io.trireme.node.kubelet.plugin.PluginRegistry;
 import io.trireme.node.kubelet.plugin.RegistrationException;
 import io.trireme.node.task.Deadline;
-import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import java.time.Duration;
 import java.util.Collections;
@@ -67,7 +67,7 @@ public final class DraDrivers implements AutoCloseable {
         tasks.start(
                 "resource-slices",
                 () ->
-                        PeriodicTask.repeat(
+                        BackgroundLoop.repeat(
                                 () -> wipeSlices(startGrace), checkPeriod(), new Wakeup()));
     }
 

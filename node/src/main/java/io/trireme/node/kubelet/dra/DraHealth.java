@@ -2,9 +2,9 @@ package io.trireme.node.kubelet.dra;
 
 import io.fabric8.kubernetes.api.model.ResourceHealth;
 import io.grpc.Status;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.kubelet.plugin.PluginException;
 import io.trireme.node.task.Deadline;
-import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -8,7 +8,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.Work;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.plugin.CdiDevices;
 import io.trireme.node.kubelet.plugin.DeviceException;
@@ -154,8 +154,7 @@ public final class PreparedClaims {
                         .toList());
     }
 
-    private void runLocked(ClaimRecord claim, RestartingThread.Work work)
-            throws InterruptedException {
+    private void runLocked(ClaimRecord claim, Work work) throws InterruptedException {
         try {
             claimLocks.runLocked(claim.uid(), work);
         } catch (DeviceException | PluginException e) {

@@ -4,6 +4,8 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.trireme.client.ListOptions;
 import io.trireme.client.lease.FenceDeclaration;
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.NodeContext;
 import io.trireme.node.kubelet.volume.VolumeFence;
 import io.trireme.node.lease.LeaseExtension;
@@ -11,9 +13,7 @@ import io.trireme.node.lease.LeaseHandover;
 import io.trireme.node.lease.LeaseHolder;
 import io.trireme.node.lease.LeaseTiming;
 import io.trireme.node.task.Deadline;
-import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,8 +97,8 @@ public final class NodeFence implements LeaseExtension, AutoCloseable {
             throw new UncheckedIOException("cannot read the fenced pods: " + e.getMessage(), e);
         }
 
-        tasks.start("fence", () -> PeriodicTask.repeat(this::supervise, TICK, supervision));
-        tasks.start("fence-records", () -> PeriodicTask.repeat(this::record, RETRY, records));
+        tasks.start("fence", () -> BackgroundLoop.repeat(this::supervise, TICK, supervision));
+        tasks.start("fence-records", () -> BackgroundLoop.repeat(this::record, RETRY, records));
     }
 
     /** The uids of the fenced pods, including those that were deleted while the agent was down. */

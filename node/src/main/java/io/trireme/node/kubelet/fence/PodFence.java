@@ -7,10 +7,10 @@ import io.trireme.api.pod.PodStates;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.NodeContext;
 import io.trireme.node.kubelet.pod.PodAction;
 import io.trireme.node.task.Deadline;
-import io.trireme.node.task.Wakeup;
 
 import java.time.Duration;
 import java.util.List;

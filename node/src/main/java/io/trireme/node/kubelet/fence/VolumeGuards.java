@@ -1,14 +1,14 @@
 package io.trireme.node.kubelet.fence;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.NodeContext;
 import io.trireme.node.kubelet.volume.Staging;
 import io.trireme.node.kubelet.volume.VolumeFence;
 import io.trireme.node.lease.LeaseHandover;
 import io.trireme.node.task.Deadline;
-import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,7 +72,7 @@ final class VolumeGuards implements VolumeFence, AutoCloseable {
         var selector = new GuardSelector(context, node, enforcer.guards(), history);
         selecting.start(
                 "fence-guards",
-                () -> PeriodicTask.repeat(() -> select(selector), PERIOD, selection));
+                () -> BackgroundLoop.repeat(() -> select(selector), PERIOD, selection));
     }
 
     void track(Pod pod) {

@@ -2,13 +2,13 @@ package io.trireme.node.kubelet.image;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.client.events.EventRecorder;
-import io.trireme.client.retry.Backoff;
+import io.trireme.common.loop.Backoff;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.pod.Problem;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.trireme.node.kubelet.plugin;
 
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.Work;
 import io.trireme.node.task.Deadline;
 
 import java.time.Duration;
@@ -18,7 +18,7 @@ public final class NamedLocks {
     /**
      * @throws DeviceException if the lock is not free within a minute
      */
-    public void runLocked(String name, RestartingThread.Work work) throws InterruptedException {
+    public void runLocked(String name, Work work) throws InterruptedException {
         lock(name);
         try {
             work.run();

@@ -1,14 +1,14 @@
 package io.trireme.node.kubelet.plugin;
 
 import io.netty.channel.EventLoopGroup;
-import io.trireme.client.retry.Backoff;
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Backoff;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.kubelet.plugin.v1.PluginRegistration.InfoRequest;
 import io.trireme.node.kubelet.plugin.v1.PluginRegistration.PluginInfo;
 import io.trireme.node.kubelet.plugin.v1.PluginRegistration.RegistrationStatus;
 import io.trireme.node.kubelet.plugin.v1.RegistrationGrpc;
-import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +58,7 @@ public final class PluginRegistry implements AutoCloseable {
 
     public void start() {
         tasks.start(
-                "plugin-scan", () -> PeriodicTask.repeat(this::poll, SCAN_PERIOD, new Wakeup()));
+                "plugin-scan", () -> BackgroundLoop.repeat(this::poll, SCAN_PERIOD, new Wakeup()));
     }
 
     private Duration poll() throws IOException {

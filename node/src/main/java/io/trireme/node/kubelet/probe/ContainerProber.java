@@ -5,11 +5,11 @@ import static java.util.Objects.requireNonNullElse;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.trireme.client.events.EventRecorder;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.kubelet.pod.ProbeKind;
 import io.trireme.node.kubelet.pod.ProbeState;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import java.time.Duration;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.trireme.node.kubelet.runtime;
 import com.codahale.metrics.MetricRegistry;
 
 import io.trireme.client.metrics.MetricName;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.v1.Cri;
@@ -10,7 +11,6 @@ import io.trireme.node.kubelet.pod.RuntimeFeatures;
 import io.trireme.node.kubelet.pod.RuntimeLabels;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

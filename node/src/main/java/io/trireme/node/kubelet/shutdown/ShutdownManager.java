@@ -1,11 +1,11 @@
 package io.trireme.node.kubelet.shutdown;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.kubelet.pod.PodControl;
 import io.trireme.node.kubelet.pod.PodPriority;
 import io.trireme.node.kubelet.pod.Termination;
 import io.trireme.node.task.Deadline;
-import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

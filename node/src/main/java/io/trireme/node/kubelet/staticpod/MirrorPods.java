@@ -12,7 +12,7 @@ import io.trireme.client.DeleteOptions;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.json.ObjectCodec;
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.Work;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,7 +89,7 @@ public final class MirrorPods {
         return mirror;
     }
 
-    private void attempt(Pod pod, RestartingThread.Work write) throws InterruptedException {
+    private void attempt(Pod pod, Work write) throws InterruptedException {
         try {
             write.run();
         } catch (ApiClientException e) {

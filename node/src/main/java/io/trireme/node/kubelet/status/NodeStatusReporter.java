@@ -10,7 +10,9 @@ import io.trireme.client.ResourceClient;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.json.ObjectCodec;
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Wakeup;
+import io.trireme.common.loop.Work;
 import io.trireme.node.NodeContext;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.CriException;
@@ -25,9 +27,7 @@ import io.trireme.node.lease.LeaseTiming;
 import io.trireme.node.lease.NodeLease;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.HealthTracker;
-import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -144,7 +144,7 @@ public final class NodeStatusReporter implements AutoCloseable {
         sandboxProbe.health().onChange(this::wake);
         tasks.start(
                 "sandbox-probe",
-                () -> PeriodicTask.repeat(this::probeSandbox, PERIOD, new Wakeup()));
+                () -> BackgroundLoop.repeat(this::probeSandbox, PERIOD, new Wakeup()));
     }
 
     /** The Node, or while no API server has been reached, the one that will be registered. */
@@ -168,8 +168,7 @@ public final class NodeStatusReporter implements AutoCloseable {
         statusWakeup.signal();
     }
 
-    private void repeat(String object, Wakeup wakeup, RestartingThread.Work step)
-            throws InterruptedException {
+    private void repeat(String object, Wakeup wakeup, Work step) throws InterruptedException {
         String lastError = "";
         while (true) {
             try {

@@ -10,11 +10,11 @@ import io.trireme.client.PatchType;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.json.ObjectCodec;
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.NodeContext;
 import io.trireme.node.task.Deadline;
-import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import tools.jackson.databind.node.JsonNodeFactory;
 
@@ -58,7 +58,7 @@ final class Attachments implements AutoCloseable {
     void start() {
         informer.addHandler(new NodeChanges(wakeup));
         tasks.start(
-                "volumes-in-use", () -> PeriodicTask.repeat(this::reportIfStale, RETRY, wakeup));
+                "volumes-in-use", () -> BackgroundLoop.repeat(this::reportIfStale, RETRY, wakeup));
     }
 
     void inUseChanged() {

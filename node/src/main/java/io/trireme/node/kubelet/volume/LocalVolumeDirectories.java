@@ -15,12 +15,13 @@ import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.informer.Informer;
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Step;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
 import io.trireme.node.RestoredVersion;
-import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,9 +92,9 @@ public final class LocalVolumeDirectories implements AutoCloseable {
         return volumes;
     }
 
-    private void start(String name, Wakeup wakeup, PeriodicTask.Step step) {
+    private void start(String name, Wakeup wakeup, Step step) {
         informer.addHandler(new NodeChanges(wakeup));
-        tasks.start(name, () -> PeriodicTask.repeat(step, RETRY, wakeup));
+        tasks.start(name, () -> BackgroundLoop.repeat(step, RETRY, wakeup));
     }
 
     private static Map<String, String> requests(Node node) {

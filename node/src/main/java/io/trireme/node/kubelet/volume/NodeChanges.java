@@ -2,7 +2,7 @@ package io.trireme.node.kubelet.volume;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.trireme.client.informer.EventHandler;
-import io.trireme.node.task.Wakeup;
+import io.trireme.common.loop.Wakeup;
 
 /** A handler that wakes a loop whenever the Node appears or changes. */
 record NodeChanges(Wakeup loop) implements EventHandler<Node> {

@@ -7,13 +7,13 @@ import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.trireme.api.pod.FencedPods;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
-import io.trireme.client.retry.Backoff;
+import io.trireme.common.loop.Backoff;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.kubelet.plugin.PluginException;
 import io.trireme.node.kubelet.pod.PodContainer;
 import io.trireme.node.kubelet.stats.FsStats;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

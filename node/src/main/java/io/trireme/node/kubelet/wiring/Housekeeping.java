@@ -1,5 +1,8 @@
 package io.trireme.node.kubelet.wiring;
 
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Step;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.NodeContext;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.CriException;
@@ -20,9 +23,7 @@ import io.trireme.node.kubelet.worker.PodWorkers;
 import io.trireme.node.lease.LeaseHandover;
 import io.trireme.node.lease.LeaseTiming;
 import io.trireme.node.task.Deadline;
-import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -122,8 +123,8 @@ final class Housekeeping implements EvictionManager.Host, NodeEvents, AutoClosea
                 });
     }
 
-    private void repeat(String name, PeriodicTask.Step step) {
-        tasks.start(name, () -> PeriodicTask.repeat(step, RETRY, new Wakeup()));
+    private void repeat(String name, Step step) {
+        tasks.start(name, () -> BackgroundLoop.repeat(step, RETRY, new Wakeup()));
     }
 
     private Duration collectImages() throws IOException, InterruptedException {

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.trireme.client.json.ObjectCodec;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.config.ContainerConfigs;
@@ -24,7 +25,6 @@ import io.trireme.node.kubelet.pod.RuntimeLabels;
 import io.trireme.node.kubelet.pod.SandboxInstance;
 import io.trireme.node.task.RetryGate;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import java.io.IOException;
 import java.nio.file.Path;

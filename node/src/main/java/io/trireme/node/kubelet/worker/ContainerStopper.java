@@ -3,13 +3,13 @@ package io.trireme.node.kubelet.worker;
 import io.fabric8.kubernetes.api.model.LifecycleHandler;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.client.ObjectKey;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.kubelet.pod.PodAction;
 import io.trireme.node.kubelet.pod.PodSituation;
 import io.trireme.node.kubelet.probe.CheckResult;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,6 +1,7 @@
 package io.trireme.node.kubelet.worker;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.kubelet.pod.ContainerInstance;
 import io.trireme.node.kubelet.pod.PodAction;
@@ -15,7 +16,6 @@ import io.trireme.node.kubelet.pod.SandboxInstance;
 import io.trireme.node.kubelet.runtime.PodObserver;
 import io.trireme.node.task.RetryGate;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package io.trireme.node.kubelet.worker;
 
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.kubelet.pod.ContainerInstance;
 import io.trireme.node.kubelet.pod.ContainerStatuses;
 import io.trireme.node.kubelet.pod.PodContainer;
@@ -9,7 +10,6 @@ import io.trireme.node.kubelet.pod.ProbeState;
 import io.trireme.node.kubelet.probe.CheckTarget;
 import io.trireme.node.kubelet.probe.ContainerProber;
 import io.trireme.node.task.Deadline;
-import io.trireme.node.task.Wakeup;
 
 import java.time.Instant;
 import java.util.HashMap;

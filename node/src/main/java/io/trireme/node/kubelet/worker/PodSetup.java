@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.node.v1.RuntimeClass;
 import io.trireme.client.ApiClientException;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.config.PodDns;
@@ -18,7 +19,6 @@ import io.trireme.node.kubelet.runtime.RuntimeHealth;
 import io.trireme.node.kubelet.volume.UsedVolumes;
 import io.trireme.node.kubelet.volume.VolumeException;
 import io.trireme.node.task.RetryGate;
-import io.trireme.node.task.Wakeup;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -9,7 +9,8 @@ import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.json.ObjectCodec;
-import io.trireme.client.retry.Backoff;
+import io.trireme.common.loop.Backoff;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.RestoredVersion;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.kubelet.fence.PodFence;
@@ -28,7 +29,6 @@ import io.trireme.node.kubelet.runtime.RuntimeInfo;
 import io.trireme.node.kubelet.volume.VolumeException;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

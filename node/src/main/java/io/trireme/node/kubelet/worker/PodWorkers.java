@@ -8,7 +8,8 @@ import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
-import io.trireme.client.retry.RestartingThread;
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.AgentWatch;
 import io.trireme.node.NodeContext;
 import io.trireme.node.RestoredVersion;
@@ -37,7 +38,6 @@ import io.trireme.node.kubelet.status.NodeStatusReporter;
 import io.trireme.node.kubelet.volume.VolumeManager;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,8 +63,8 @@ public final class PodWorkers implements AutoCloseable {
     private final Map<String, PodWorker> byUid = new ConcurrentHashMap<>();
     private final Tasks tasks = new Tasks();
     private final Wakeup sweep = new Wakeup();
-    private final RestartingThread sweeper =
-            new RestartingThread("pod-sweeper", this::sweepForever);
+    private final BackgroundLoop sweeper =
+            BackgroundLoop.restarting("pod-sweeper", this::sweepForever);
     private volatile boolean synced;
 
     public PodWorkers(
@@ -332,7 +332,7 @@ public final class PodWorkers implements AutoCloseable {
 
     @Override
     public void close() {
-        sweeper.interrupt();
+        sweeper.stop();
         tasks.close();
         parts.fence().close();
         parts.statusWriter().close();

@@ -2,13 +2,13 @@ package io.trireme.node.kubelet.worker;
 
 import io.fabric8.kubernetes.api.model.LifecycleHandler;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.kubelet.pod.PodAction;
 import io.trireme.node.kubelet.pod.PodContainer;
 import io.trireme.node.kubelet.pod.PodPlan;
 import io.trireme.node.kubelet.pod.PodSituation;
 import io.trireme.node.kubelet.probe.CheckResult;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import java.time.Duration;
 import java.util.List;

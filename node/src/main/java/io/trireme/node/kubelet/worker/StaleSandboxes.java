@@ -1,13 +1,13 @@
 package io.trireme.node.kubelet.worker;
 
 import io.fabric8.kubernetes.api.model.Pod;
-import io.trireme.client.retry.Backoff;
+import io.trireme.common.loop.Backoff;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.kubelet.pod.PodAction;
 import io.trireme.node.kubelet.pod.RuntimePod;
 import io.trireme.node.kubelet.pod.SandboxInstance;
 import io.trireme.node.kubelet.pod.Termination;
 import io.trireme.node.task.Deadline;
-import io.trireme.node.task.Wakeup;
 
 import java.time.Duration;
 import java.util.ArrayList;

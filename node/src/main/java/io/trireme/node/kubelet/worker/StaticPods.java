@@ -7,12 +7,12 @@ import io.trireme.api.pod.PodStates;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.json.ObjectCodec;
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.kubelet.staticpod.ManifestDirectory;
 import io.trireme.node.kubelet.staticpod.MirrorPods;
 import io.trireme.node.task.Deadline;
-import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,9 +68,11 @@ final class StaticPods {
     }
 
     void start(Tasks tasks) {
-        tasks.start("static-pods", () -> PeriodicTask.repeat(this::scan, SCAN_PERIOD, scanWakeup));
         tasks.start(
-                "mirror-pods", () -> PeriodicTask.repeat(this::mirror, SCAN_PERIOD, mirrorWakeup));
+                "static-pods", () -> BackgroundLoop.repeat(this::scan, SCAN_PERIOD, scanWakeup));
+        tasks.start(
+                "mirror-pods",
+                () -> BackgroundLoop.repeat(this::mirror, SCAN_PERIOD, mirrorWakeup));
     }
 
     /** With their latest status. */

@@ -13,12 +13,12 @@ import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.trireme.client.DeleteOptions;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.lease.FenceDeclaration;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.kubelet.pod.PodAction;
 import io.trireme.node.kubelet.reference.FakeNode;
 import io.trireme.node.lease.LeaseHolder;
 import io.trireme.node.lease.LeaseTiming;
 import io.trireme.node.lease.NodeLease;
-import io.trireme.node.task.Wakeup;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -3,11 +3,11 @@ package io.trireme.node.kubelet.image;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.reference.FakeNode;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -15,6 +15,7 @@ import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.cri.GrpcContainerRuntime;
 import io.trireme.node.kubelet.pod.ProbeState;
 import io.trireme.node.kubelet.pod.Scene;
@@ -22,7 +23,6 @@ import io.trireme.node.kubelet.probe.v1.GrpcHealth;
 import io.trireme.node.kubelet.probe.v1.HealthGrpc;
 import io.trireme.node.kubelet.reference.FakeNode;
 import io.trireme.node.task.Deadline;
-import io.trireme.node.task.Wakeup;
 import io.trireme.serving.client.OpenSslPeer;
 
 import org.junit.jupiter.api.AfterEach;

@@ -4,13 +4,13 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.pod.ProbeState;
 import io.trireme.node.kubelet.pod.Scene;
 import io.trireme.node.kubelet.reference.FakeNode;
 import io.trireme.node.task.Deadline;
-import io.trireme.node.task.Wakeup;
 
 import org.junit.jupiter.api.Test;
 

@@ -3,10 +3,10 @@ package io.trireme.node.kubelet.shutdown;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.node.kubelet.RecordingPods;
-import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
-import io.trireme.node.task.Wakeup;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -98,7 +98,7 @@ final class ShutdownManagerIT {
         tasks.start(
                 "shutdown",
                 () ->
-                        PeriodicTask.repeat(
+                        BackgroundLoop.repeat(
                                 () -> {
                                     manager.guard();
                                     return Duration.ZERO;

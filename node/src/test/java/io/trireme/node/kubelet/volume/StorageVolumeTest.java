@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.api.pod.FencedPods;
-import io.trireme.client.retry.Backoff;
+import io.trireme.common.loop.Backoff;
 import io.trireme.node.kubelet.reference.FakeNode;
 
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package io.trireme.client.retry;
+package io.trireme.common.loop;
 
 import java.time.Duration;
 
