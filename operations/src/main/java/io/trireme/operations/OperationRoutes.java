@@ -6,6 +6,7 @@ import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.authorization.NodeIdentity;
+import io.trireme.config.feature.Feature;
 import io.trireme.operations.TaskSource.Claim;
 import io.trireme.operations.TaskSource.Report;
 
@@ -16,7 +17,7 @@ import java.util.Optional;
  * The routes of operations. The server passes only an administrator's POST to them, except that a
  * node may call those under {@code tasks} for its worker's own tasks.
  */
-public record OperationRoutes(Operations operations) {
+public record OperationRoutes(Operations operations) implements Feature {
     /** GET returns {@link Found} for the last operation or {@code ?id=}. POST starts one. */
     static final String OPERATIONS = "/trireme/v1/operations";
 
@@ -46,6 +47,7 @@ public record OperationRoutes(Operations operations) {
     record Standing(boolean proceed) {}
 
     /** Serves these routes, and passes other requests on. */
+    @Override
     public ApiHandler before(ApiHandler others) {
         return (request, info, user) ->
                 switch (request.path()) {

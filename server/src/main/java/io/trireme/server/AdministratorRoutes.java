@@ -8,6 +8,7 @@ import io.trireme.apiserver.User;
 import io.trireme.apiserver.authorization.NodeIdentity;
 import io.trireme.apiserver.rbac.Attributes;
 import io.trireme.apiserver.rbac.Authorizer;
+import io.trireme.config.feature.Feature;
 import io.trireme.node.loadbalancer.AnnouncedPool;
 import io.trireme.operations.addons.AddonRoutes;
 
@@ -19,7 +20,7 @@ import java.util.List;
  * erase history. Every request that is not a read is guarded unless it is excepted here, so a new
  * route starts out closed.
  */
-record AdministratorRoutes(Authorizer authorizer) {
+record AdministratorRoutes(Authorizer authorizer) implements Feature {
     /**
      * These routes check their callers themselves, by a proof of the shared secrets or a node's
      * name.
@@ -29,7 +30,8 @@ record AdministratorRoutes(Authorizer authorizer) {
     /** These routes confine a node to its own tasks. */
     private static final String TASKS = "/trireme/v1/operations/tasks/";
 
-    ApiHandler before(ApiHandler others) {
+    @Override
+    public ApiHandler before(ApiHandler others) {
         return (request, info, user) -> {
             if (isGuarded(request, user) && !isAdministrator(user)) {
                 throw new ApiStatusException(

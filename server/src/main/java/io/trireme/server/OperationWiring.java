@@ -2,14 +2,10 @@ package io.trireme.server;
 
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.User;
-import io.trireme.apiserver.registry.ResourceApi;
-import io.trireme.client.ApiClient;
 import io.trireme.config.RunningBuild;
-import io.trireme.config.ServerConfig;
-import io.trireme.config.pki.OffSiteKeyUpload;
+import io.trireme.config.feature.Feature;
 import io.trireme.config.report.Problem;
 import io.trireme.config.report.ServerReports;
-import io.trireme.config.report.StatusSource;
 import io.trireme.operations.MaintenanceMarker;
 import io.trireme.operations.ObservedCluster;
 import io.trireme.operations.Operation;
@@ -21,134 +17,84 @@ import io.trireme.operations.RunnerStarter;
 import io.trireme.operations.TaskNotifier;
 import io.trireme.operations.addons.AddonRoutes;
 import io.trireme.operations.addons.Addons;
-import io.trireme.operations.certificates.CertificateRotation;
 import io.trireme.operations.certificates.KubeconfigWatch;
 import io.trireme.operations.restart.RestartKind;
 import io.trireme.operations.rotation.CaRotation;
 import io.trireme.operations.rotation.RecoveryKeyRotation;
-import io.trireme.operations.status.ClusterMonitor;
 import io.trireme.operations.upgrade.Upgrades;
-import io.trireme.protection.backup.ScheduledBackups;
-import io.trireme.protection.encryption.Encryption;
-import io.trireme.store.ratis.RatisStore;
 
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 
 /** A server's kinds of operations, with their routes and background work. */
-final class OperationWiring implements StatusSource {
+final class OperationWiring implements Feature {
     /** The user of the operations' API requests, as the audit log shows it. */
     static final User USER =
             User.of("system:trireme:operations", "system:masters", User.AUTHENTICATED);
 
-    private final Parts parts;
+    private final Core core;
     private final Operations operations;
-    private final Addons addons;
     private final CaRotation rotation;
+    private final UnaryOperator<ApiHandler> upgradeRoutes;
     private final List<OperationLoops.Observer> observers = new ArrayList<>();
-    private final List<UnaryOperator<ApiHandler>> routes = new ArrayList<>();
 
-    /**
-     * @param admin blocks until the API server is open
-     */
-    record Parts(
-            ServerConfig config,
-            RatisStore store,
-            Encryption encryption,
-            ResourceApi resources,
-            ClusterMonitor monitor,
-            CertificateRotation certificates,
-            ScheduledBackups backups,
-            OffSiteKeyUpload archive,
-            Supplier<ApiClient> admin,
-            InstantSource clock) {}
-
-    OperationWiring(Parts parts, RunnerStarter runners, SettingsWiring settings) {
-        this.parts = parts;
+    /** Adds the kinds of operations, itself and the add-ons to the features. */
+    OperationWiring(Core core, RunnerStarter runners, Features features) {
+        this.core = core;
+        var config = core.config();
         var cluster =
                 new ObservedCluster(
-                        parts.store().members(),
-                        parts.resources().reader(),
-                        parts.monitor()::findStopObstacle);
+                        core.store().members(), core.reader(), core.monitor()::findStopObstacle);
         var kinds = new ArrayList<OperationKind>();
-        kinds.add(new RestartKind(runners.isLocal(), parts.admin()));
-        settings.register(parts, this::findOperation, kinds, routes);
-        rotation = addRotation(kinds);
-        var upgrades =
-                new Upgrades(
-                        parts.config(), parts.store(), parts.backups(), parts.resources().reader());
-        kinds.addAll(upgrades.kinds());
+        kinds.add(new RestartKind(runners.isLocal(), core::admin));
+        core.settings().connect(core, this::findOperation).ifPresent(kinds::add);
 
-        operations =
-                new Operations(
-                        parts.store(), parts.config().clusterId(), cluster, kinds, parts.clock());
-        observers.add(
-                new MaintenanceMarker(
-                        parts.config().controllers().failover().fastGracePeriod().isPresent(),
-                        parts.resources().reader(),
-                        parts.admin()));
-        observers.add(
-                new TaskNotifier(
-                        operations,
-                        parts.config().name(),
-                        runners,
-                        parts.resources().reader(),
-                        parts.admin()));
-        observers.add(new KubeconfigWatch(parts.config(), runners, parts.clock()));
-        routes.add(new OperationRoutes(operations)::before);
-        parts.monitor().add(this);
-
-        routes.add(upgrades.routes(operations));
-        observers.add(upgrades.observer(operations, cluster));
-        parts.monitor().add(upgrades);
-
-        parts.store().holdVersionWhile(() -> Upgrades.holdsVersion(findOperation()));
-        addons = addAddons();
-    }
-
-    private CaRotation addRotation(List<OperationKind> kinds) {
         var shared =
                 new CaRotation.Parts(
-                        parts.config(),
-                        parts.store(),
-                        parts.certificates(),
-                        parts.resources().reader(),
-                        parts.archive(),
-                        parts.admin(),
-                        parts.clock());
-        var recoveryKey = new RecoveryKeyRotation(shared);
-        kinds.add(recoveryKey);
-        observers.add(recoveryKey);
-        routes.add(recoveryKey::before);
-        parts.monitor().add(recoveryKey);
-        var added = new CaRotation(shared);
-        kinds.add(added);
-        observers.add(added);
-        routes.add(added::before);
-        parts.monitor().add(added);
-        parts.resources().tokens().ifPresent(tokens -> tokens.observeOldKeys(added::sawOldToken));
-        return added;
-    }
+                        config,
+                        core.store(),
+                        core.certificates(),
+                        core.reader(),
+                        core.archive()::sealKeys,
+                        core::admin,
+                        core.clock());
+        var recoveryKey = features.add(new RecoveryKeyRotation(shared));
+        rotation = features.add(new CaRotation(shared));
+        kinds.addAll(List.of(recoveryKey, rotation));
+        observers.addAll(List.of(recoveryKey, rotation));
+        core.resources().tokens().ifPresent(tokens -> tokens.observeOldKeys(rotation::sawOldToken));
+        var upgrades = new Upgrades(config, core.store(), core.backups(), core.reader());
+        kinds.addAll(upgrades.kinds());
 
-    private Addons addAddons() {
-        var added =
-                new Addons(
-                        parts.encryption().store(),
-                        parts.resources().reader(),
-                        parts.resources().catalog(),
-                        parts.admin(),
-                        parts.config().network().loadBalancerPool());
-        routes.add(new AddonRoutes(added)::before);
-        parts.monitor().add(added);
-        return added;
+        operations = new Operations(core.store(), config.clusterId(), cluster, kinds, core.clock());
+        boolean fastFailover = config.controllers().failover().fastGracePeriod().isPresent();
+        observers.add(new MaintenanceMarker(fastFailover, core.reader(), core::admin));
+        observers.add(
+                new TaskNotifier(operations, config.name(), runners, core.reader(), core::admin));
+        observers.add(new KubeconfigWatch(config, runners, core.clock()));
+        observers.add(upgrades.observer(operations, cluster));
+        upgradeRoutes = upgrades.routes(operations);
+        core.store().holdVersionWhile(() -> Upgrades.holdsVersion(findOperation()));
+        features.add(new OperationRoutes(operations));
+        features.add(this);
+        features.add(upgrades);
+
+        var addons =
+                features.add(
+                        new Addons(
+                                core.encryption().store(),
+                                core.reader(),
+                                core.resources().catalog(),
+                                core::admin,
+                                config.network().loadBalancerPool()));
+        features.add(new AddonRoutes(addons));
+        features.addWork(() -> addons.start(core::isRaftLeader));
     }
 
     private Optional<Operation> findOperation() {
@@ -182,19 +128,15 @@ final class OperationWiring implements StatusSource {
                 });
     }
 
-    ApiHandler before(ApiHandler others) {
-        ApiHandler all = others;
-        for (UnaryOperator<ApiHandler> route : routes) {
-            all = route.apply(all);
-        }
-        return all;
+    @Override
+    public ApiHandler before(ApiHandler others) {
+        return upgradeRoutes.apply(others);
     }
 
-    AutoCloseable startAddons(BooleanSupplier leads) {
-        return addons.start(leads);
-    }
-
-    AutoCloseable start(BooleanSupplier leads) {
-        return OperationLoops.start(operations, parts.config().name(), leads, observers);
+    @Override
+    public List<Callable<AutoCloseable>> whenReady() {
+        return List.of(() ->
+                OperationLoops.start(
+                        operations, core.config().name(), core::isRaftLeader, observers));
     }
 }

@@ -23,6 +23,7 @@ import io.trireme.config.HostPort;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.admin.AdminClient;
 import io.trireme.config.admin.ErrorResponseException;
+import io.trireme.config.feature.Feature;
 import io.trireme.config.pki.ClusterPki;
 import io.trireme.operations.rotation.CredentialRoute;
 import io.trireme.store.Members;
@@ -43,7 +44,7 @@ import java.util.function.Function;
  * <p>This server has authorized the request. It impersonates the caller, so the other server
  * authorizes the same user again, and the request gains no rights.
  */
-final class PeerForwarding {
+final class PeerForwarding implements Feature {
     private static final String FORWARDED = "Trireme-Forwarded-By";
 
     /** Every API server's certificate has this name, and no node's. */
@@ -68,7 +69,8 @@ final class PeerForwarding {
         this.upstream = new Upstream(UpstreamConfig.defaults().withAllowed(anywhere), metrics);
     }
 
-    ApiHandler before(ApiHandler own) {
+    @Override
+    public ApiHandler before(ApiHandler own) {
         return (request, info, user) -> {
             String server =
                     request.headers().first(AdminClient.SERVER_HEADER).orElse(config.name());

@@ -1,66 +1,31 @@
 package io.trireme.server;
 
-import io.trireme.api.TriremeRelease;
-import io.trireme.api.kinds.catalog.BuiltInKinds;
 import io.trireme.api.schema.SchemaCatalog;
-import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.Readiness;
-import io.trireme.apiserver.User;
-import io.trireme.apiserver.http.HttpServerConfig;
-import io.trireme.apiserver.metrics.MetricSource;
-import io.trireme.apiserver.metrics.SummingRegistry;
-import io.trireme.apiserver.registry.RegistryConfig;
-import io.trireme.apiserver.registry.ResourceApi;
-import io.trireme.apiserver.registry.connect.KubeletClient;
 import io.trireme.apiserver.server.ApiServer;
-import io.trireme.apiserver.server.ApiServerConfig;
 import io.trireme.apiserver.server.ApiServerParts;
-import io.trireme.apiserver.tokens.TokenIssuer;
-import io.trireme.client.ApiClient;
 import io.trireme.client.ApiTransport;
-import io.trireme.config.AdvertisedAddress;
 import io.trireme.config.ConfigSource;
-import io.trireme.config.DefaultRoute;
-import io.trireme.config.EtcdDoor;
-import io.trireme.config.HostPort;
 import io.trireme.config.ServerConfig;
-import io.trireme.config.loopback.LoopbackTransport;
-import io.trireme.config.pki.ClusterPki;
-import io.trireme.controllers.ClusterKeys;
-import io.trireme.controllers.ControllerManagerConfig;
 import io.trireme.operations.RunnerStarter;
-import io.trireme.operations.address.Membership;
 import io.trireme.operations.backups.BackupRoutes;
-import io.trireme.operations.certificates.CertificateRotation;
 import io.trireme.operations.certificates.CertificateRoutes;
-import io.trireme.operations.certificates.LoadedKeys;
 import io.trireme.operations.join.ClusterInfoAddress;
 import io.trireme.operations.join.JoinRoutes;
 import io.trireme.operations.join.TokenRoute;
 import io.trireme.operations.members.MemberRoutes;
-import io.trireme.operations.recovery.Founding;
-import io.trireme.operations.recovery.KnownPeers;
+import io.trireme.operations.rotation.CaRotation;
 import io.trireme.operations.rotation.CredentialRoute;
 import io.trireme.operations.settings.SettingsAdoptedException;
 import io.trireme.operations.status.Capacity;
-import io.trireme.operations.status.ClusterMonitor;
 import io.trireme.operations.status.ClusterRoutes;
 import io.trireme.operations.status.ElectedLeases;
-import io.trireme.operations.status.EtcdCallMetrics;
-import io.trireme.operations.status.EtcdMetrics;
-import io.trireme.operations.status.OwnHealth;
-import io.trireme.operations.status.OwnReport;
 import io.trireme.operations.status.StatusRoutes;
 import io.trireme.operations.status.StoreReadiness;
-import io.trireme.operations.status.VersionMetrics;
-import io.trireme.operations.upgrade.Upgrades;
 import io.trireme.operations.virtualip.ApiVirtualIp;
 import io.trireme.operations.virtualip.PoolRoute;
-import io.trireme.protection.archive.Archive;
 import io.trireme.protection.archive.ArchiveRoutes;
 import io.trireme.protection.archive.ArchiveStatusSource;
-import io.trireme.protection.backup.ScheduledBackups;
-import io.trireme.protection.encryption.Encryption;
 import io.trireme.protection.encryption.SecretsRoutes;
 import io.trireme.protection.history.HistoryRoutes;
 import io.trireme.protection.timeline.NodePositions;
@@ -68,35 +33,25 @@ import io.trireme.protection.timeline.Timeline;
 import io.trireme.protection.timeline.TimelineRoute;
 import io.trireme.server.console.ConsolePage;
 import io.trireme.server.images.ImageSourcesRoute;
-import io.trireme.server.monitoring.MonitoringRoutes;
 import io.trireme.server.monitoring.ResourceMetrics;
 import io.trireme.server.roles.Roles;
 import io.trireme.server.roles.Succession;
-import io.trireme.server.scheduling.BuiltInScheduler;
 import io.trireme.server.scheduling.ExplainRoute;
 import io.trireme.server.scheduling.FailoverSurvey;
 import io.trireme.server.scheduling.NodeLossExplainer;
 import io.trireme.server.scheduling.NodeLossSurvey;
 import io.trireme.store.ClusterVersion;
-import io.trireme.store.StoreStatus;
-import io.trireme.store.etcd.EtcdConfig;
-import io.trireme.store.etcd.EtcdLimits;
-import io.trireme.store.etcd.EtcdServer;
-import io.trireme.store.etcd.EtcdTls;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -107,7 +62,9 @@ import java.util.random.RandomGenerator;
 public final class Server implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Server.class);
 
-    private final OpenParts parts = new OpenParts();
+    private static final String JOIN_USER = "system:serviceaccount:kube-system:node-controller";
+
+    private final Features features = new Features();
     private CompletableFuture<Throwable> fault = new CompletableFuture<>();
     private final CompletableFuture<Void> firstReady = new CompletableFuture<>();
 
@@ -148,7 +105,7 @@ public final class Server implements AutoCloseable {
             throws IOException {
         var server = new Server(runners);
         try {
-            server.start(config, loaded, clock, random);
+            server.start(Core.open(config, loaded, clock, random, server.features));
             return server;
         } catch (RuntimeException | IOException e) {
             server.close();
@@ -156,337 +113,194 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    private void start(
-            ServerConfig config,
-            Optional<ConfigSource.Loaded> loaded,
-            InstantSource clock,
-            RandomGenerator random)
-            throws IOException {
-        // First, since it may find the configuration wrong.
-        var issuer = TokenSigning.of(config);
-
-        var certificates = CertificateRotation.open(config, clock);
-        certificates.keys().follow(issuer.keys());
-        var registryConfig = registryConfig(config, certificates).withTokens(issuer);
-        var controllerConfig = controllerConfig(config, issuer, certificates.keys());
-        var scheduler = BuiltInScheduler.of(config.scheduler());
-        var metrics = new SummingRegistry();
-        var definitions = BuiltInKinds.definitions();
-        var schemas = SchemaCatalog.builtIn();
-
-        var founding = new Founding(config);
-        var store = parts.add(founding.openStore(metrics));
-        Path home = Path.of(System.getProperty("trireme.home", "."));
-        store.reportTrialWhile(() -> Upgrades.isServerOnTrial(home));
-        fault = store.fault();
-        var settings = parts.add(SettingsWiring.open(loaded, store, clock));
-        // Until the operations can say whether an upgrade is in progress.
-        store.holdVersionWhile(() -> store.clusterVersion().isAtLeast(ClusterVersion.OPERATIONS));
-        var encryption = parts.add(new Encryption(config, store));
-        var _ = encryption.fault().thenAccept(fault::complete);
-        encryption.start();
-        certificates.onChange(config.raftCertificate(), store::reloadTls);
-        var health = new OwnHealth(store::health, store.members());
-        var sources =
-                new ArrayList<MetricSource>(
-                        List.of(
-                                new EtcdMetrics(store),
-                                new VersionMetrics(store),
-                                health,
-                                certificates.metrics()));
-        scheduler.metrics().ifPresent(sources::add);
-        var backups = parts.add(ScheduledBackups.start(config, store, clock));
-        sources.add(backups);
-        var archive = parts.add(Archive.start(config, store, encryption, backups, clock));
-        sources.add(archive.metrics());
-        config.etcd()
-                .map(door -> parts.add(EtcdServer.open(etcdConfig(config, door), store)))
-                .ifPresent(etcd -> {
-                    sources.add(new EtcdCallMetrics(etcd.metrics()));
-                    certificates.onChange(config.etcdCertificate(), etcd::reloadTls);
-                });
-
-        var resources =
-                parts.add(
-                        ResourceApi.open(
-                                registryConfig,
-                                encryption.store(),
-                                definitions,
-                                schemas,
-                                clock,
-                                random,
-                                metrics));
+    private void start(Core core) throws IOException {
+        fault = core.store().fault();
         var _ =
-                resources
+                core.resources()
                         .fault()
-                        .thenAccept(cause -> roleStopped("the watch cache stopped", cause));
+                        .thenAccept(cause -> stopped("the watch cache stopped", cause));
+        var config = core.config();
+        var reader = core.reader();
+        var authorizer = core.resources().authorizer();
+        var timeline = new Timeline(core.store(), config.clusterId());
+        var losses = new NodeLossExplainer(core.scheduler(), reader, core.monitor()::quorumWithout);
+        core.monitor().checkNodeLossWith(features.closing(new NodeLossSurvey(losses, reader)));
+
+        features.addWork(() -> advertise(core));
+        features.addWork(() ->
+                UnhealthyEndpoints.start(
+                        core.store().healthFeed(),
+                        core::isRaftLeader,
+                        core.resources()::excludeEndpoints));
+        var resourceMetrics =
+                features.add(
+                        new ResourceMetrics(
+                                config,
+                                core.resources(),
+                                core.kubelets(),
+                                core.clock(),
+                                core::client,
+                                core::isRaftLeader));
+        features.add(new ExplainRoute(core.scheduler(), losses, reader, authorizer));
+        features.add(FailoverSurvey.open(core.scheduler(), reader));
+        features.add(new ImageSourcesRoute(reader));
+        features.add(new PoolRoute(config));
+
+        features.add(new BackupRoutes(config, core.store(), core.backups()));
+        features.add(new ArchiveRoutes(core.archive()));
+        features.add(new ArchiveStatusSource(core.archive()::status));
+        features.addMetrics(core.archive().metrics());
+        features.add(
+                new HistoryRoutes(
+                        core.archive().history(), core.resources().catalog(), reader, authorizer));
+        features.add(new SecretsRoutes(core.encryption(), core.archive()::sealKeys));
+        features.add(new TimelineRoute(timeline));
+        var positions = features.add(new NodePositions(timeline));
+        features.addWork(() -> recordRestore(core, timeline));
+
+        features.add(new MemberRoutes(config, core.store()));
+        features.add(new CertificateRoutes(config, core.clock()));
+        features.add(
+                new CredentialRoute(config.pkiDir(), core.certificates().keys(), core.clock()));
+        features.add(
+                new JoinRoutes(
+                        config, core.store(), reader, () -> core.client(JOIN_USER), core.clock()));
+        var operations = new OperationWiring(core, runners, features);
+        features.add(new TokenRoute(config, core::admin, core.clock()));
+        features.addWork(() ->
+                new ClusterInfoAddress(config, reader, core.admin(), core.monitoring()::apis)
+                        .start(core::isRaftLeader));
+
+        // These see every request first.
+        features.add(new AdministratorRoutes(authorizer));
+        features.add(
+                new PeerForwarding(
+                        config,
+                        core.store().members(),
+                        core.monitoring()::findApi,
+                        core.metrics()));
+
+        var api = openApi(core, resourceMetrics, operations.rotation(), positions);
+        // Last, so that it is the first to stop: other servers wait for its Leases.
+        addRoles(core);
+        features.startWhen(
+                StartupReadiness.logged(api::failingChecks),
+                cause -> stopped("controller manager and scheduler failed to start", cause));
+    }
+
+    private AutoCloseable advertise(Core core) throws InterruptedException {
+        core.backups().serverIsReady();
+        firstReady.complete(null);
+        return core.resources().advertise();
+    }
+
+    private static AutoCloseable recordRestore(Core core, Timeline timeline)
+            throws InterruptedException {
+        // The record of the ancestors also marks the withdrawal as done.
+        new RestoredProofs(core.encryption().store()).withdrawIf(timeline::isNewlyRestored);
+        return timeline.startRecordingAncestors();
+    }
+
+    /** Opens the API server with the routes, status and metrics of the features so far. */
+    private ApiServer openApi(
+            Core core,
+            ResourceMetrics resourceMetrics,
+            CaRotation rotation,
+            NodePositions positions)
+            throws IOException {
+        var config = core.config();
+        var store = core.store();
+        var resources = core.resources();
+        var monitor = core.monitor();
         List<Readiness> ready =
                 List.of(new StoreReadiness(store, store::health), resources.readiness());
-        BooleanSupplier leadsLog = () -> store.status().role() == StoreStatus.Role.LEADER;
-        var kubelets =
-                new KubeletClient(
-                        registryConfig.others().kubelets(), registryConfig.others().upstream());
-        var metricsServer = parts.add(ResourceMetrics.create(config, resources, kubelets, clock));
-        sources.add(metricsServer.metrics());
-        var monitoring =
-                new MonitoringRoutes(
-                        config.apiAdvertise(), store.members(), resources.reader(), kubelets);
-        var report = new OwnReport(config, TriremeRelease.VERSION, store, health);
-        var monitor =
-                parts.add(
-                        new ClusterMonitor(
-                                new ClusterMonitor.Parts(
-                                        store,
-                                        report,
-                                        resources.reader(),
-                                        monitoring::findApi,
-                                        clock,
-                                        random)));
         var status =
-                new ClusterRoutes(monitor)
-                        .before(
-                                new StatusRoutes(
-                                        config.name(),
-                                        store,
-                                        monitor,
-                                        ready,
-                                        encryption::plaintextReason));
-        var losses = new NodeLossExplainer(scheduler, resources.reader(), monitor::quorumWithout);
-        monitor.checkNodeLossWith(parts.add(new NodeLossSurvey(losses, resources.reader())));
-        var system = new CompletableFuture<ApiClient>();
-        var admin = new CompletableFuture<ApiClient>();
-        var joins = new JoinRoutes(config, store, resources.reader(), system::join, clock);
-        var history =
-                new HistoryRoutes(
-                        archive.history(),
-                        resources.catalog(),
-                        resources.reader(),
-                        resources.authorizer());
-        var operations =
-                new OperationWiring(
-                        new OperationWiring.Parts(
-                                config,
-                                store,
-                                encryption,
-                                resources,
-                                monitor,
-                                certificates,
-                                backups,
-                                archive::sealKeys,
-                                admin::join,
-                                clock),
-                        runners,
-                        settings);
-        ApiHandler routes =
-                new ExplainRoute(
-                        scheduler, losses, resources.reader(), resources.authorizer(), status);
-        routes = new ArchiveRoutes(archive).before(routes);
-        routes = new BackupRoutes(config, store, backups).before(routes);
-        routes = new MemberRoutes(config, store).before(routes);
-        routes = new CertificateRoutes(config, clock).before(routes);
-        routes = new CredentialRoute(config.pkiDir(), certificates.keys(), clock).before(routes);
-        routes = new SecretsRoutes(encryption, archive::sealKeys).before(routes);
-        routes = new ImageSourcesRoute(resources.reader()).before(routes);
-        routes = history.before(routes);
-        routes = new PoolRoute(config).before(routes);
-        var timeline = new Timeline(store, config.clusterId());
-        routes = new TimelineRoute(timeline).before(routes);
-        routes = monitoring.before(routes);
-        routes = joins.before(routes);
-        routes = operations.before(routes);
-        routes = new TokenRoute(config, admin::join, clock).before(routes);
-        routes = new AdministratorRoutes(resources.authorizer()).before(routes);
-        routes =
-                new PeerForwarding(config, store.members(), monitoring::findApi, metrics)
-                        .before(routes);
-        var positions = new NodePositions(timeline);
-        monitor.add(certificates);
-        monitor.add(backups);
-        monitor.add(new ArchiveStatusSource(archive::status));
-        monitor.add(encryption);
-        monitor.add(positions);
-        monitor.add(parts.add(FailoverSurvey.open(scheduler, resources.reader())));
+                new StatusRoutes(
+                        config.name(), store, monitor, ready, core.encryption()::plaintextReason);
+        var routes = features.routesBefore(new ClusterRoutes(monitor).before(status));
+        features.all().forEach(monitor::add);
         // Before the API server, so that it closes after the clients have been sent away.
-        var virtualIp = parts.add(ApiVirtualIp.open(config, random, metrics));
+        var virtualIp = features.closing(ApiVirtualIp.open(config, core.random(), core.metrics()));
+        var parts =
+                new ApiServerParts(
+                        resources.catalog(),
+                        resources,
+                        resourceMetrics.aggregation(),
+                        resources.reader(),
+                        resources.authorizer(),
+                        OpenApi.of(resources.catalog(), SchemaCatalog.builtIn()),
+                        resources.tokens(),
+                        List.of(StoreReadiness.liveness(store)),
+                        ready,
+                        core::isRaftLeader,
+                        new TreeMap<>(Map.of("trireme", routes)),
+                        core.metrics(),
+                        List.copyOf(features.all()),
+                        core.clock(),
+                        core.random());
         var api =
-                parts.add(
+                features.closing(
                         ApiServer.open(
-                                apiServerConfig(config),
-                                new ApiServerParts(
-                                        resources.catalog(),
-                                        resources,
-                                        metricsServer.aggregation(),
-                                        resources.reader(),
-                                        resources.authorizer(),
-                                        OpenApi.of(resources.catalog(), schemas),
-                                        resources.tokens(),
-                                        List.of(StoreReadiness.liveness(store)),
-                                        ready,
-                                        leadsLog,
-                                        new TreeMap<>(Map.of("trireme", routes)),
-                                        metrics,
-                                        sources,
-                                        clock,
-                                        random),
-                                operations.rotation().beforeFiles(new ConsolePage()::find),
+                                ComponentConfigs.apiServer(config),
+                                parts,
+                                rotation.beforeFiles(new ConsolePage()::find),
                                 positions::check));
         monitor.add(
-                new Capacity(new CapacityMeter(config, api, resources.reader(), metrics)::read));
-        api.observeCertificates(operations.rotation()::sawCertificate);
-        system.complete(client(api, "system:serviceaccount:kube-system:node-controller"));
-        admin.complete(new ApiClient(new LoopbackTransport(api.handler(), OperationWiring.USER)));
+                new Capacity(new CapacityMeter(config, api, core.reader(), core.metrics())::read));
+        api.observeCertificates(rotation::sawCertificate);
+        core.api().complete(api);
         log.atInfo()
                 .addKeyValue("server", config.name())
                 .addKeyValue("api", config.apiBind())
                 .addKeyValue("raft", config.raftBind())
                 .log("API server started");
 
-        dryRuns = parts.add(DryRuns.of(resources));
+        dryRuns = features.closing(DryRuns.of(resources));
         api.followHealth(store.healthFeed());
-        certificates.onChange(config.apiCertificate(), api::reloadTls);
-        parts.add(certificates).start();
-        settings.start(api, archive, fault);
+        core.certificates().onChange(config.apiCertificate(), api::reloadTls);
+        // Stop the reloads before the API server closes.
+        features.closing(core.certificates()).start();
+        core.settings().start(fault);
         monitor.start(api::failingChecks);
         virtualIp.holdWhile(api::ready, () -> store.health().shouldYield());
+        return api;
+    }
 
-        var clusterInfo =
-                new ClusterInfoAddress(config, resources.reader(), admin.join(), monitoring::apis);
-        var leases = new ElectedLeases(resources.reader());
-        parts.add(
+    private void addRoles(Core core) {
+        var config = core.config();
+        var store = core.store();
+        var leases = new ElectedLeases(core.reader());
+        features.closing(
                 new Succession(
                         config.name(),
-                        () -> leadsLog.getAsBoolean() && store.members().all().size() > 1,
+                        () -> core.isRaftLeader() && store.members().all().size() > 1,
                         () -> leases.ofComponents(config.scheduler().enabled())));
         var roles =
                 new Roles.Parts(
                         config,
-                        controllerConfig.compactingNodeClaimsIf(() ->
-                                store.clusterVersion().isAtLeast(ClusterVersion.REVOKED_NODES)),
+                        core.controllers()
+                                .compactingNodeClaimsIf(() ->
+                                        store.clusterVersion()
+                                                .isAtLeast(ClusterVersion.REVOKED_NODES)),
                         store.members(),
                         store::ping,
                         store.healthFeed(),
-                        user -> client(api, user),
+                        core::client,
                         () -> beforeControllers.run());
-        parts.add(
-                LateStart.when(
-                        StartupReadiness.logged(api::failingChecks),
-                        List.of(
-                                () -> {
-                                    founding.record();
-                                    backups.serverIsReady();
-                                    firstReady.complete(null);
-                                    return resources.advertise();
-                                },
-                                () -> Membership.startRecordingOwnAddress(config, store.members()),
-                                () -> new KnownPeers(config).follow(store.members()),
-                                () ->
-                                        UnhealthyEndpoints.start(
-                                                store.healthFeed(),
-                                                leadsLog,
-                                                resources::excludeEndpoints),
-                                () -> ResourceMetrics.start(metricsServer, api, store),
-                                () -> {
-                                    // The record of the ancestors also marks this as done.
-                                    new RestoredProofs(encryption.store())
-                                            .withdrawIf(timeline::isNewlyRestored);
-                                    return timeline.startRecordingAncestors();
-                                },
-                                () -> operations.start(leadsLog),
-                                () -> operations.startAddons(leadsLog),
-                                () -> clusterInfo.start(leadsLog),
-                                // Last, so that it is the first to stop: others wait for its
-                                // leases.
-                                () ->
-                                        health.track(
-                                                Roles.open(
-                                                        roles, scheduler, clock, random, metrics))),
-                        cause ->
-                                roleStopped(
-                                        "controller manager and scheduler failed to start",
-                                        cause)));
+        features.addWork(() ->
+                core.health()
+                        .track(
+                                Roles.open(
+                                        roles,
+                                        core.scheduler(),
+                                        core.clock(),
+                                        core.random(),
+                                        core.metrics())));
     }
 
     /** A server whose components have failed must not appear healthy or keep their Leases. */
-    private void roleStopped(String what, Throwable cause) {
+    private void stopped(String what, Throwable cause) {
         fault.complete(new ComponentStoppedException(what, cause));
-    }
-
-    /** The controller manager's configuration, except for its leader election. */
-    private static ControllerManagerConfig controllerConfig(
-            ServerConfig config, TokenIssuer issuer, LoadedKeys keys) {
-        return config.controllers()
-                .applyTo(ControllerManagerConfig.of(config.name(), keys.bundle().pem()))
-                .withNetwork(config.network())
-                .withKeys(
-                        new ClusterKeys(
-                                keys.findSigner(),
-                                Optional.of(TokenSigning.forSecrets(issuer)),
-                                Optional.of(() -> keys.bundle().pem())));
-    }
-
-    private static ApiClient client(ApiServer api, String user) {
-        return new ApiClient(
-                new LoopbackTransport(api.handler(), User.of(user, User.AUTHENTICATED)));
-    }
-
-    static EtcdConfig etcdConfig(ServerConfig config, EtcdDoor door) {
-        var urls = new TreeMap<String, String>();
-        door.members().forEach((name, address) -> urls.put(name, "https://" + address));
-        return new EtcdConfig(
-                config.clusterId(),
-                door.bind().socketAddress(),
-                urls,
-                new EtcdTls(config.etcdCa(), config.etcdCertificate(), config.etcdKey()),
-                EtcdLimits.DEFAULT
-                        .withRequests(door.limits().requestBytes(), door.limits().operations())
-                        .withProgressInterval(door.limits().progressInterval()));
-    }
-
-    private static RegistryConfig registryConfig(
-            ServerConfig config, CertificateRotation certificates) throws IOException {
-        HostPort advertise = config.apiAdvertise();
-        var family = config.serviceFamily();
-        var address = AdvertisedAddress.of(advertise, family, () -> DefaultRoute.address(family));
-        log.atInfo()
-                .addKeyValue("address", address.orElse("none"))
-                .addKeyValue("advertise", advertise)
-                .log("address of this server in the kubernetes Service");
-        return RegistryConfig.defaults()
-                .withServiceCidr(config.serviceCidr())
-                .withAdvertised(address, advertise.port())
-                .withListeners(ServerListeners.of(config, address))
-                .withIdentity(
-                        new RegistryConfig.Identity(
-                                config.name(), HostName.find(), advertise.toString()))
-                .withAllowPrivileged(config.allowPrivileged())
-                .withAuthorization(AuthorizationFile.read(config.authorizationConfig()))
-                .withFeatures(config.features())
-                .withAdmission(AdmissionWiring.read(config))
-                .withUpstream(
-                        KubeletAccess.upstream(config),
-                        KubeletAccess.kubelets(config, certificates))
-                .withFrontProxy(KubeletAccess.frontProxy(config, certificates));
-    }
-
-    static ApiServerConfig apiServerConfig(ServerConfig config) {
-        var http =
-                new HttpServerConfig(
-                        config.apiBind().socketAddress(),
-                        new HttpServerConfig.TlsFiles(
-                                config.apiCertificate(),
-                                config.apiKey(),
-                                Optional.of(config.clientCa())),
-                        HttpServerConfig.Limits.DEFAULT.toBuilder()
-                                .connectionsMax(config.apiConnectionsMax())
-                                .build());
-        var plain = AuditAndAuthentication.addTo(ApiServerConfig.of(http), config);
-        var known =
-                config.isFrontProxy()
-                        ? plain.withFrontProxy(
-                                new ApiServerConfig.FrontProxy(
-                                        config.frontProxyCa(), ClusterPki.FRONT_PROXY_CLIENT))
-                        : plain;
-        return config.tokenFile().map(known::withTokenFile).orElse(known);
     }
 
     /**
@@ -514,6 +328,6 @@ public final class Server implements AutoCloseable {
 
     @Override
     public void close() {
-        parts.close();
+        features.close();
     }
 }

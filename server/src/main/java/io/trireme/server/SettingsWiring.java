@@ -9,9 +9,9 @@ import io.trireme.config.ClusterSettings;
 import io.trireme.config.ConfigException;
 import io.trireme.config.ConfigSource;
 import io.trireme.config.ServerConfig;
+import io.trireme.config.feature.Feature;
 import io.trireme.config.report.Problem;
 import io.trireme.config.report.ServerReports;
-import io.trireme.config.report.StatusSource;
 import io.trireme.config.store.StoreSettings;
 import io.trireme.operations.Operation;
 import io.trireme.operations.OperationKind;
@@ -33,20 +33,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /**
  * Connects the cluster settings to a server's readers and components. A server that was not read
  * from a file, such as an embedded one, has none.
  */
-final class SettingsWiring implements SettingsTarget, StatusSource, AutoCloseable {
-    private final CompletableFuture<ApiServer> api = new CompletableFuture<>();
-    private final CompletableFuture<Archive> archive = new CompletableFuture<>();
-
+final class SettingsWiring implements Feature, SettingsTarget {
     // Set while the server opens, before the API server is.
     private Optional<SettingsFollower> follower = Optional.empty();
-    private OperationWiring.Parts parts;
-    private SettingsRoute route;
+    private Core core;
+    private Optional<SettingsRoute> route = Optional.empty();
     private Supplier<Optional<Operation>> operation;
 
     /**
@@ -61,32 +57,32 @@ final class SettingsWiring implements SettingsTarget, StatusSource, AutoCloseabl
         return wiring;
     }
 
-    void register(
-            OperationWiring.Parts parts,
-            Supplier<Optional<Operation>> operation,
-            List<OperationKind> kinds,
-            List<UnaryOperator<ApiHandler>> routes) {
-        this.parts = parts;
+    /** Returns the kind of operation that changes settings, if this server has any. */
+    Optional<OperationKind> connect(Core core, Supplier<Optional<Operation>> operation) {
+        this.core = core;
         this.operation = operation;
-        if (follower.isEmpty()) {
-            return;
-        }
-        var monitor = parts.monitor();
-        route = new SettingsRoute(follower.get(), monitor::pollSettings);
-        kinds.add(new SettingsOperation(follower.get(), monitor::pollSettings, parts.clock()));
-        routes.add(route::before);
-        monitor.add(this);
+        var monitor = core.monitor();
+        route = follower.map(one -> new SettingsRoute(one, monitor::pollSettings));
+        return follower.map(one -> new SettingsOperation(one, monitor::pollSettings, core.clock()));
+    }
+
+    @Override
+    public ApiHandler before(ApiHandler others) {
+        return route.map(one -> one.before(others)).orElse(others);
     }
 
     @Override
     public void addToReport(ObjectNode report) {
-        report.withObjectProperty("setup")
-                .set("settings", ServerReports.JSON.valueToTree(follower.orElseThrow().report()));
+        follower.ifPresent(one ->
+                report.withObjectProperty("setup")
+                        .set("settings", ServerReports.JSON.valueToTree(one.report())));
     }
 
     @Override
     public List<Problem> problems(ServerReports servers) {
-        return isChanging() ? List.of() : route.view(parts.monitor().settings()).warnings();
+        return route.filter(_ -> !isChanging())
+                .map(one -> one.view(core.monitor().settings()).warnings())
+                .orElse(List.of());
     }
 
     private boolean isChanging() {
@@ -96,16 +92,14 @@ final class SettingsWiring implements SettingsTarget, StatusSource, AutoCloseabl
                 .isPresent();
     }
 
-    void start(ApiServer opened, Archive started, CompletableFuture<Throwable> fault) {
-        api.complete(opened);
-        archive.complete(started);
+    void start(CompletableFuture<Throwable> fault) {
         follower.ifPresent(one -> one.start(this::isChanging, fault::complete));
     }
 
     @Override
     public void validate(ServerConfig next, List<String> changed) throws IOException {
         validateFiles(next);
-        parts.encryption().validate(next.encryption());
+        core.encryption().validate(next.encryption());
         new ApiCertificateNames(next).requireAddable();
         // An archive that is away for a while must not prevent other changes.
         if (changed.contains(ClusterSettings.ARCHIVE_URL)) {
@@ -122,8 +116,8 @@ final class SettingsWiring implements SettingsTarget, StatusSource, AutoCloseabl
             var _ = AuthorizationFile.read(next.authorizationConfig());
             var _ = AdmissionWiring.read(next);
             var _ = KubeletAccess.upstream(next);
-            var _ = next.etcd().map(etcd -> Server.etcdConfig(next, etcd));
-            ApiServer.validateFiles(Server.apiServerConfig(next), next.tokens().issuer());
+            var _ = next.etcd().map(etcd -> ComponentConfigs.etcd(next, etcd));
+            ApiServer.validateFiles(ComponentConfigs.apiServer(next), next.tokens().issuer());
         } catch (ServerStartException | IllegalArgumentException e) {
             throw new ConfigException(e.getMessage(), e);
         }
@@ -136,10 +130,11 @@ final class SettingsWiring implements SettingsTarget, StatusSource, AutoCloseabl
                     true;
             case "authentication-config" -> {
                 var file = next.authentication().configFile();
-                yield file.isPresent() && api.join().authentication().canSwitchTo(file.get());
+                yield file.isPresent()
+                        && core.api().join().authentication().canSwitchTo(file.get());
             }
             case ClusterSettings.ARCHIVE_URL ->
-                    parts.config().backups().archive().offSite().orElse(null)
+                    core.config().backups().archive().offSite().orElse(null)
                                     instanceof ArchiveUrl.S3 running
                             && next.backups().archive().offSite().orElse(null)
                                     instanceof ArchiveUrl.S3 wanted
@@ -151,16 +146,19 @@ final class SettingsWiring implements SettingsTarget, StatusSource, AutoCloseabl
     @Override
     public void apply(String key, ServerConfig next) {
         switch (key) {
-            case CertificateNames.KEY -> parts.certificates().addNames(next);
-            case "token-file" -> api.join().reloadTokenFile(Server.apiServerConfig(next));
-            case "audit-policy-file" -> api.join().reloadAuditPolicy(Server.apiServerConfig(next));
-            case "backup-retention" -> parts.backups().retain(next.backups().retention());
+            case CertificateNames.KEY -> core.certificates().addNames(next);
+            case "token-file" ->
+                    core.api().join().reloadTokenFile(ComponentConfigs.apiServer(next));
+            case "audit-policy-file" ->
+                    core.api().join().reloadAuditPolicy(ComponentConfigs.apiServer(next));
+            case "backup-retention" -> core.backups().retain(next.backups().retention());
             case "authentication-config" ->
-                    api.join()
+                    core.api()
+                            .join()
                             .authentication()
                             .switchTo(next.authentication().configFile().orElseThrow());
             case ClusterSettings.ARCHIVE_URL ->
-                    archive.join().useUrl(next.backups().archive().offSite().orElseThrow());
+                    core.archive().useUrl(next.backups().archive().offSite().orElseThrow());
             default -> throw new IllegalArgumentException(key + " needs a restart");
         }
     }

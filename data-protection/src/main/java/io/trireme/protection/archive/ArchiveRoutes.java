@@ -5,13 +5,14 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
+import io.trireme.config.feature.Feature;
 
 import tools.jackson.databind.json.JsonMapper;
 
 import java.util.Map;
 
 /** The routes of {@code trireme backup} for the archive, guarded by RBAC as non-resource paths. */
-public record ArchiveRoutes(Archive archive) {
+public record ArchiveRoutes(Archive archive) implements Feature {
     /** GET returns this server's {@link ArchiveStatus}. */
     public static final String STATUS = "/trireme/v1/archive";
 
@@ -19,6 +20,7 @@ public record ArchiveRoutes(Archive archive) {
     public static final String PURGE = "/trireme/v1/archive/purge";
 
     /** Serves these routes, and passes other requests on. */
+    @Override
     public ApiHandler before(ApiHandler others) {
         return (request, info, user) ->
                 switch (request.path()) {

@@ -1,8 +1,8 @@
 package io.trireme.protection.archive;
 
+import io.trireme.config.feature.Feature;
 import io.trireme.config.report.Problem;
 import io.trireme.config.report.ServerReports;
-import io.trireme.config.report.StatusSource;
 import io.trireme.protection.archive.ArchiveStatus.OffSite;
 
 import tools.jackson.databind.node.ObjectNode;
@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The archive's part of the cluster's status. */
-public record ArchiveStatusSource(Supplier<ArchiveStatus> own) implements StatusSource {
+public record ArchiveStatusSource(Supplier<ArchiveStatus> own) implements Feature {
     private static final String FIELD = "/backups/archive";
     private static final String OFF_SITE = FIELD + "/offSite";
 

@@ -3,14 +3,13 @@ package io.trireme.protection.backup;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.trireme.api.io.Durable;
-import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.apiserver.metrics.PrometheusText;
 import io.trireme.config.ArchiveUrl;
 import io.trireme.config.BackupSettings;
 import io.trireme.config.ServerConfig;
+import io.trireme.config.feature.Feature;
 import io.trireme.config.report.Problem;
 import io.trireme.config.report.ServerReports;
-import io.trireme.config.report.StatusSource;
 import io.trireme.protection.backup.Disks.Volume;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
@@ -39,7 +38,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 
 /** A server's backup schedule and its metrics. The schedule continues across restarts. */
-public final class ScheduledBackups implements MetricSource, StatusSource, AutoCloseable {
+public final class ScheduledBackups implements Feature {
     private static final Logger log = LoggerFactory.getLogger(ScheduledBackups.class);
 
     /** The pause after a restart and after a failure, unless the interval is shorter. */

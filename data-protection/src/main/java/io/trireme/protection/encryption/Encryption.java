@@ -4,12 +4,12 @@ import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.config.ConfigException;
 import io.trireme.config.EncryptionSettings;
 import io.trireme.config.ServerConfig;
+import io.trireme.config.feature.Feature;
 import io.trireme.config.loop.FeatureLoops;
 import io.trireme.config.loop.NextChange;
 import io.trireme.config.pki.EncryptionKey;
 import io.trireme.config.report.Problem;
 import io.trireme.config.report.ServerReports;
-import io.trireme.config.report.StatusSource;
 import io.trireme.store.Consistency;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A server's encryption at rest: the encrypting view of its store, and the loop that rotates. */
-public final class Encryption implements StatusSource, AutoCloseable {
+public final class Encryption implements Feature {
     /**
      * The prefix of keys that are encrypted and rotated with the Secrets, but that the API does not
      * serve. The rest of such a key has no slash, and its value is a JSON object.

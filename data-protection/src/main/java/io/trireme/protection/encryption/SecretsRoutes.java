@@ -9,6 +9,7 @@ import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.config.ConfigException;
 import io.trireme.config.admin.RejectedException;
+import io.trireme.config.feature.Feature;
 import io.trireme.config.pki.EncryptionKey;
 import io.trireme.config.pki.OffSiteKeyUpload;
 import io.trireme.store.Consistency;
@@ -23,7 +24,7 @@ import java.util.Optional;
 /**
  * The routes of {@code trireme secrets}, guarded by RBAC as non-resource paths. None returns a key.
  */
-public record SecretsRoutes(Encryption encryption, OffSiteKeyUpload archive) {
+public record SecretsRoutes(Encryption encryption, OffSiteKeyUpload archive) implements Feature {
     /** Below the timeout of the command's requests. */
     private static final Duration ARCHIVE_LIMIT = Duration.ofSeconds(20);
 
@@ -37,6 +38,7 @@ public record SecretsRoutes(Encryption encryption, OffSiteKeyUpload archive) {
     public static final String KEYS = STATUS + "/keys";
 
     /** Serves these routes, and passes other requests on. */
+    @Override
     public ApiHandler before(ApiHandler others) {
         return (request, info, user) ->
                 switch (request.path()) {

@@ -15,6 +15,7 @@ import io.trireme.apiserver.User;
 import io.trireme.apiserver.rbac.Attributes;
 import io.trireme.apiserver.rbac.Authorizer;
 import io.trireme.apiserver.registry.cache.ByteBudget;
+import io.trireme.config.feature.Feature;
 import io.trireme.protection.archive.ChangeHistory;
 import io.trireme.store.Revision;
 
@@ -31,7 +32,7 @@ import java.util.function.Predicate;
  * {@link Permissions} guards each object. The routes that return Secrets' values have paths of
  * their own, which audit policies can name and {@code trireme console} does not forward.
  */
-public final class HistoryRoutes {
+public final class HistoryRoutes implements Feature {
     public static final String HISTORY = "/trireme/v1/history";
     static final String WITH_SECRETS = "/trireme/v1/history/with-secrets";
     static final String UNDELETE_PLAN = "/trireme/v1/history/undelete-plan";
@@ -64,6 +65,7 @@ public final class HistoryRoutes {
     }
 
     /** Returns a handler that passes all other paths on. */
+    @Override
     public ApiHandler before(ApiHandler otherPaths) {
         return (request, info, user) ->
                 List.of(HISTORY, WITH_SECRETS, UNDELETE_PLAN).contains(request.path())

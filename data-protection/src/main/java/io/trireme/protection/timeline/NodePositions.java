@@ -6,9 +6,9 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.timeline.Position;
 import io.trireme.api.timeline.Relation;
 import io.trireme.apiserver.ApiRequest;
+import io.trireme.config.feature.Feature;
 import io.trireme.config.report.Problem;
 import io.trireme.config.report.ServerReports;
-import io.trireme.config.report.StatusSource;
 import io.trireme.node.task.Deadline;
 
 import java.time.Duration;
@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * The check that this store continues the position in a node's request, and the warnings about
  * nodes that fail it.
  */
-public final class NodePositions implements StatusSource {
+public final class NodePositions implements Feature {
     /** An agent that keeps away from a server asks it again within seconds. */
     private static final Duration WAITING_RETENTION = Duration.ofSeconds(30);
 

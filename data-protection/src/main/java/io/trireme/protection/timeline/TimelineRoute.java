@@ -7,12 +7,14 @@ import io.trireme.api.timeline.Relation;
 import io.trireme.api.timeline.TimelineReport;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiReply;
+import io.trireme.config.feature.Feature;
 
 import java.util.Optional;
 
 /** {@code GET /trireme/v1/timeline}, which needs no quorum. RBAC has authorized the request. */
-public record TimelineRoute(Timeline timeline) {
+public record TimelineRoute(Timeline timeline) implements Feature {
     /** A handler of this route that passes all other paths on. */
+    @Override
     public ApiHandler before(ApiHandler others) {
         return (request, info, user) -> {
             if (!request.path().equals(TimelineReport.PATH)) {

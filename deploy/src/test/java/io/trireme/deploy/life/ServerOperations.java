@@ -7,6 +7,7 @@ import io.trireme.config.RunningBuild;
 import io.trireme.config.SettingsReport;
 import io.trireme.config.report.Problem;
 import io.trireme.config.report.ServerReports;
+import io.trireme.config.report.StatusSource;
 import io.trireme.operations.ObservedCluster;
 import io.trireme.operations.OperationLoops;
 import io.trireme.operations.OperationRoutes;
@@ -83,7 +84,7 @@ final class ServerOperations {
         server.addRoutes(recoveryKey::before);
         server.addRoutes(upgrades.routes(operations));
         server.addRoutes(new OperationRoutes(operations)::before);
-        server.sources().addAll(List.of(cas, recoveryKey, upgrades, this::problems));
+        server.sources().addAll(List.<StatusSource>of(cas, recoveryKey, upgrades, this::problems));
         var notifier =
                 new TaskNotifier(
                         operations,

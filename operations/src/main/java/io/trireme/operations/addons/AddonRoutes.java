@@ -5,6 +5,7 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.User;
+import io.trireme.config.feature.Feature;
 import io.trireme.operations.JsonRoute;
 
 import java.io.IOException;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The routes of add-ons. The server passes only an administrator's requests to them. */
-public record AddonRoutes(Addons addons) {
+public record AddonRoutes(Addons addons) implements Feature {
     /**
      * GET returns the {@link Listing}. So does POST, after it has stored a {@link
      * Change.Submission}.
@@ -48,6 +49,7 @@ public record AddonRoutes(Addons addons) {
     public record Listing(List<AddonStatus> addons) {}
 
     /** Serves these routes, and passes other requests on. */
+    @Override
     public ApiHandler before(ApiHandler others) {
         return (request, info, user) ->
                 switch (request.path()) {

@@ -7,11 +7,11 @@ import io.trireme.apiserver.ResourceCatalog;
 import io.trireme.client.ApiClient;
 import io.trireme.config.ConfigException;
 import io.trireme.config.admin.RejectedException;
+import io.trireme.config.feature.Feature;
 import io.trireme.config.loop.FeatureLoops;
 import io.trireme.config.loop.NextChange;
 import io.trireme.config.report.Problem;
 import io.trireme.config.report.ServerReports;
-import io.trireme.config.report.StatusSource;
 import io.trireme.controllers.loadbalancer.AddressPool;
 import io.trireme.operations.addons.AddonStatus.Phase;
 import io.trireme.operations.addons.AddonStore.Spec;
@@ -37,7 +37,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The add-ons of one server: any server plans, stores and lists them, and the leader applies. */
-public final class Addons implements StatusSource {
+public final class Addons implements Feature {
     private static final Logger log = LoggerFactory.getLogger(Addons.class);
 
     private static final int ADDONS_MAX = 100;

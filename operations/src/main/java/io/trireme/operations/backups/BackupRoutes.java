@@ -8,6 +8,7 @@ import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.User;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.admin.JsonStream;
+import io.trireme.config.feature.Feature;
 import io.trireme.config.pki.RecoveryKey;
 import io.trireme.operations.JsonRoute;
 import io.trireme.protection.backup.BackupTransfer;
@@ -24,7 +25,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** The routes of one server's backups. They need no quorum, and a POST needs an administrator. */
-public record BackupRoutes(ServerConfig config, Store store, ScheduledBackups scheduled) {
+public record BackupRoutes(ServerConfig config, Store store, ScheduledBackups scheduled)
+        implements Feature {
     /** GET returns the {@link BackupInventory}. */
     public static final String BACKUPS = "/trireme/v1/backups";
 
@@ -69,6 +71,7 @@ public record BackupRoutes(ServerConfig config, Store store, ScheduledBackups sc
     public record Preview(String clusterId, long revision, long inUseBytes, boolean hasLeader) {}
 
     /** Serves these routes, and passes other requests on. */
+    @Override
     public ApiHandler before(ApiHandler others) {
         return (request, info, user) ->
                 switch (request.path()) {

@@ -3,13 +3,13 @@ package io.trireme.operations.certificates;
 import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.config.ConfigException;
 import io.trireme.config.ServerConfig;
+import io.trireme.config.feature.Feature;
 import io.trireme.config.pki.CertificateAuthority;
 import io.trireme.config.pki.CertificateRenewal;
 import io.trireme.config.pki.DurableFile;
 import io.trireme.config.pki.Issued;
 import io.trireme.config.report.Problem;
 import io.trireme.config.report.ServerReports;
-import io.trireme.config.report.StatusSource;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** Renews a server's certificates when they are due, and loads files that have changed. */
-public final class CertificateRotation implements StatusSource, AutoCloseable {
+public final class CertificateRotation implements Feature {
     private static final Logger log = LoggerFactory.getLogger(CertificateRotation.class);
     private static final Duration POLL = Duration.ofSeconds(5);
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);

@@ -6,6 +6,7 @@ import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.admin.RejectedException;
+import io.trireme.config.feature.Feature;
 import io.trireme.operations.JsonRoute;
 
 import java.io.IOException;
@@ -14,7 +15,7 @@ import java.time.InstantSource;
 import java.util.List;
 
 /** The routes of one server's certificates. Both return a {@link CertificateReport}. */
-public record CertificateRoutes(ServerConfig config, InstantSource clock) {
+public record CertificateRoutes(ServerConfig config, InstantSource clock) implements Feature {
     /** GET lists them. */
     public static final String CERTIFICATES = "/trireme/v1/certificates";
 
@@ -22,6 +23,7 @@ public record CertificateRoutes(ServerConfig config, InstantSource clock) {
     public static final String RENEW = CERTIFICATES + "/renew";
 
     /** Serves these routes, and passes other requests on. */
+    @Override
     public ApiHandler before(ApiHandler others) {
         return (request, info, user) ->
                 switch (request.path()) {

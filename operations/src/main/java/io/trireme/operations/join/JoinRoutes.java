@@ -27,6 +27,7 @@ import io.trireme.config.RunningBuild;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.SettingsCopy;
 import io.trireme.config.admin.RejectedException;
+import io.trireme.config.feature.Feature;
 import io.trireme.config.pki.RetiredKey;
 import io.trireme.config.pki.SharedSecrets;
 import io.trireme.config.stored.ConfiguredFiles;
@@ -57,7 +58,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The server's side of the {@link JoinApi}. RBAC has authorized a request before it gets here. */
-public final class JoinRoutes {
+public final class JoinRoutes implements Feature {
     private static final Logger log = LoggerFactory.getLogger(JoinRoutes.class);
     private static final String TOKEN_USER = "system:bootstrap:";
     private static final String NODE_USER = "system:node:";
@@ -89,6 +90,7 @@ public final class JoinRoutes {
     }
 
     /** A handler of these routes that passes all other paths on. */
+    @Override
     public ApiHandler before(ApiHandler others) {
         return (request, info, user) ->
                 request.path().startsWith(JoinApi.PREFIX)

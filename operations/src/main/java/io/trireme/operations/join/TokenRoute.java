@@ -11,6 +11,7 @@ import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
 import io.trireme.config.HostPort;
 import io.trireme.config.ServerConfig;
+import io.trireme.config.feature.Feature;
 import io.trireme.config.pki.ClusterPki;
 import io.trireme.operations.JsonRoute;
 import io.trireme.operations.address.Membership;
@@ -30,7 +31,8 @@ import java.util.function.Supplier;
  * {@code POST /trireme/v1/tokens} creates a join token, for an administrator who lacks the pki-dir
  * that signs a server's token.
  */
-public record TokenRoute(ServerConfig config, Supplier<ApiClient> admin, InstantSource clock) {
+public record TokenRoute(ServerConfig config, Supplier<ApiClient> admin, InstantSource clock)
+        implements Feature {
     public static final String PATH = "/trireme/v1/tokens";
     private static final Duration LIFETIME_MAX = Duration.ofDays(365_000);
 
@@ -61,6 +63,7 @@ public record TokenRoute(ServerConfig config, Supplier<ApiClient> admin, Instant
     public record Created(String token, List<URI> servers, String ca) {}
 
     /** Handles this route, and gives all other requests to another handler. */
+    @Override
     public ApiHandler before(ApiHandler others) {
         return (request, info, user) ->
                 request.path().equals(PATH) ? handle(request) : others.handle(request, info, user);

@@ -9,6 +9,7 @@ import io.trireme.config.HostPort;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.admin.JsonStream;
 import io.trireme.config.admin.RejectedException;
+import io.trireme.config.feature.Feature;
 import io.trireme.operations.JsonRoute;
 import io.trireme.store.LeadershipOutcome;
 import io.trireme.store.Members;
@@ -20,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The routes that list and change the store's members. A POST needs an administrator. */
-public record MemberRoutes(ServerConfig config, Store store) {
+public record MemberRoutes(ServerConfig config, Store store) implements Feature {
     /**
      * GET returns the {@link Listing} that a quorum confirms. POST applies a {@link MemberRequest},
      * and returns the listing as a {@link JsonStream}, because a new member may copy data for
@@ -45,6 +46,7 @@ public record MemberRoutes(ServerConfig config, Store store) {
     public record Successor(String name) {}
 
     /** Serves these routes, and passes other requests on. */
+    @Override
     public ApiHandler before(ApiHandler others) {
         return (request, info, user) ->
                 switch (request.path()) {

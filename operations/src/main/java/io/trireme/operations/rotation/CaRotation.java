@@ -14,11 +14,11 @@ import io.trireme.client.ApiClient;
 import io.trireme.config.ConfigException;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.admin.RejectedException;
+import io.trireme.config.feature.Feature;
 import io.trireme.config.pki.CaBundle;
 import io.trireme.config.pki.OffSiteKeyUpload;
 import io.trireme.config.report.Problem;
 import io.trireme.config.report.ServerReports;
-import io.trireme.config.report.StatusSource;
 import io.trireme.operations.Action;
 import io.trireme.operations.ClusterState;
 import io.trireme.operations.JsonRoute;
@@ -46,7 +46,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** One server's part in CA rotations: the kind of operation, its routes and its status. */
-public final class CaRotation implements StatusSource, OperationKind, OperationLoops.Observer {
+public final class CaRotation implements Feature, OperationKind, OperationLoops.Observer {
     private static final int PODS_MAX = 200;
     private static final int NAMED_MAX = 10;
 
@@ -263,6 +263,7 @@ public final class CaRotation implements StatusSource, OperationKind, OperationL
     }
 
     /** Serves the report, and keeps servers from joining with the keys of half a rotation. */
+    @Override
     public ApiHandler before(ApiHandler others) {
         return (request, info, user) -> {
             if (request.path().equals(RotationReport.PATH)) {

@@ -7,6 +7,7 @@ import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.User;
 import io.trireme.config.admin.RejectedException;
+import io.trireme.config.feature.Feature;
 import io.trireme.config.pki.CaBundle;
 import io.trireme.config.pki.UserCertificate;
 import io.trireme.operations.JsonRoute;
@@ -35,7 +36,8 @@ import java.util.stream.Stream;
 /**
  * The route that keeps the finish of a CA rotation from locking out the administrator who runs it.
  */
-public record CredentialRoute(Path pkiDir, LoadedKeys keys, InstantSource clock) {
+public record CredentialRoute(Path pkiDir, LoadedKeys keys, InstantSource clock)
+        implements Feature {
     /**
      * GET returns the caller's {@link Finding}. POST replaces its old certificate, and needs an
      * administrator.
@@ -63,6 +65,7 @@ public record CredentialRoute(Path pkiDir, LoadedKeys keys, InstantSource clock)
     public record Reissued(String certificate) {}
 
     /** Serves this route, and passes other requests on. */
+    @Override
     public ApiHandler before(ApiHandler others) {
         return (request, info, user) ->
                 request.path().equals(PATH)

@@ -1,11 +1,11 @@
 package io.trireme.operations.rotation;
 
 import io.trireme.apiserver.ApiHandler;
+import io.trireme.config.feature.Feature;
 import io.trireme.config.pki.RecoveryKey;
 import io.trireme.config.pki.RecoveryKeys;
 import io.trireme.config.report.Problem;
 import io.trireme.config.report.ServerReports;
-import io.trireme.config.report.StatusSource;
 import io.trireme.operations.Action;
 import io.trireme.operations.ClusterState;
 import io.trireme.operations.Operation;
@@ -24,8 +24,7 @@ import java.util.Optional;
  * One server's part in replacing the recovery key. The new key travels in the envelopes of a CA
  * rotation, so nothing that the old key opens reveals it.
  */
-public final class RecoveryKeyRotation
-        implements StatusSource, OperationKind, OperationLoops.Observer {
+public final class RecoveryKeyRotation implements Feature, OperationKind, OperationLoops.Observer {
     public static final String KIND = "rotate-recovery-key";
 
     private final Path pkiDir;
@@ -103,6 +102,7 @@ public final class RecoveryKeyRotation
     }
 
     /** Keeps servers from joining with the old key. */
+    @Override
     public ApiHandler before(ApiHandler others) {
         return (request, info, user) -> {
             if (running) {

@@ -3,9 +3,9 @@ package io.trireme.operations.upgrade;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.config.ServerConfig;
+import io.trireme.config.feature.Feature;
 import io.trireme.config.report.Problem;
 import io.trireme.config.report.ServerReports;
-import io.trireme.config.report.StatusSource;
 import io.trireme.operations.ClusterState;
 import io.trireme.operations.Operation;
 import io.trireme.operations.OperationKind;
@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** A server's part of upgrades. */
-public final class Upgrades implements StatusSource {
+public final class Upgrades implements Feature {
     private final ServerConfig config;
     private final Store store;
     private final CatchUp catchUp;

@@ -6,6 +6,7 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.config.ServerConfig;
+import io.trireme.config.feature.Feature;
 import io.trireme.node.loadbalancer.AnnouncedPool;
 
 import java.io.IOException;
@@ -13,8 +14,9 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 
 /** The route at which agents read {@code load-balancer-pool}. RBAC has authorized the request. */
-public record PoolRoute(ServerConfig config) {
+public record PoolRoute(ServerConfig config) implements Feature {
     /** A handler of this route that passes all other paths on. */
+    @Override
     public ApiHandler before(ApiHandler others) {
         return (request, info, user) -> {
             if (!request.path().equals(AnnouncedPool.PATH)) {

@@ -14,6 +14,7 @@ import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.authorization.NodeIdentity;
+import io.trireme.config.feature.Feature;
 import io.trireme.node.kubelet.image.ImageReference;
 import io.trireme.node.kubelet.image.ImageSources;
 import io.trireme.operations.status.Conditions;
@@ -32,7 +33,7 @@ import java.util.concurrent.TimeUnit;
  * the image. A node that may send it learns the pod's node and the digest, and others learn
  * nothing.
  */
-public final class ImageSourcesRoute {
+public final class ImageSourcesRoute implements Feature {
     private static final GroupResource PODS = new GroupResource("", "pods");
     private static final GroupResource NODES = new GroupResource("", "nodes");
     private static final int PEERS_MAX = 5;
@@ -47,6 +48,7 @@ public final class ImageSourcesRoute {
         this.objects = objects;
     }
 
+    @Override
     public ApiHandler before(ApiHandler otherPaths) {
         return (request, info, user) ->
                 request.path().equals(ImageSources.PATH)

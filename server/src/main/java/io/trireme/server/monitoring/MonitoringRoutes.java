@@ -13,6 +13,7 @@ import io.trireme.apiserver.metrics.PrometheusText;
 import io.trireme.apiserver.registry.IdentityLease;
 import io.trireme.apiserver.registry.connect.KubeletClient;
 import io.trireme.config.HostPort;
+import io.trireme.config.feature.Feature;
 import io.trireme.store.Members;
 
 import tools.jackson.databind.node.ArrayNode;
@@ -33,7 +34,8 @@ import java.util.regex.Pattern;
  * @param advertise this server's API address
  */
 public record MonitoringRoutes(
-        HostPort advertise, Members members, ObjectReader objects, KubeletClient kubelets) {
+        HostPort advertise, Members members, ObjectReader objects, KubeletClient kubelets)
+        implements Feature {
     private static final String PREFIX = "/trireme/v1/monitoring/";
     private static final GroupResource NODES = new GroupResource("", "nodes");
     private static final GroupResource LEASES = new GroupResource("coordination.k8s.io", "leases");
@@ -47,6 +49,7 @@ public record MonitoringRoutes(
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** Handles these routes, and gives all other requests to another handler. */
+    @Override
     public ApiHandler before(ApiHandler others) {
         return (request, info, user) ->
                 request.path().startsWith(PREFIX)

@@ -11,11 +11,11 @@ import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.ObjectReader;
-import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.rbac.Attributes;
 import io.trireme.apiserver.rbac.Authorizer;
 import io.trireme.client.json.ObjectCodec;
+import io.trireme.config.feature.Feature;
 import io.trireme.scheduler.explain.Explainer;
 import io.trireme.scheduler.explain.Explanation;
 import io.trireme.scheduler.framework.PodEvaluator;
@@ -36,7 +36,7 @@ import java.util.stream.Collectors;
  * /trireme/v1/explain/nodes/NAME}, from this server's caches. The request chain has authorized the
  * path; the caller must also be allowed to read the objects that the response is about.
  */
-public final class ExplainRoute implements ApiHandler {
+public final class ExplainRoute implements Feature {
     /** How many nodes a response details unless {@code limit} says otherwise. */
     public static final int LIMIT_DEFAULT = 10;
 
@@ -58,7 +58,6 @@ public final class ExplainRoute implements ApiHandler {
     private final NodeLossExplainer losses;
     private final ObjectReader objects;
     private final Authorizer authorizer;
-    private final ApiHandler otherPaths;
     private final ReentrantLock turn = new ReentrantLock(true);
 
     /** By {@link System#nanoTime}; guarded by {@link #turn}. */
@@ -68,13 +67,11 @@ public final class ExplainRoute implements ApiHandler {
             PodEvaluator evaluator,
             NodeLossExplainer losses,
             ObjectReader objects,
-            Authorizer authorizer,
-            ApiHandler otherPaths) {
+            Authorizer authorizer) {
         this.evaluator = evaluator;
         this.losses = losses;
         this.objects = objects;
         this.authorizer = authorizer;
-        this.otherPaths = otherPaths;
     }
 
     /**
@@ -94,20 +91,23 @@ public final class ExplainRoute implements ApiHandler {
     }
 
     @Override
-    public ApiReply handle(ApiRequest request, RequestInfo info, User user)
-            throws InterruptedException {
+    public ApiHandler before(ApiHandler others) {
+        return (request, info, user) ->
+                PATH.matcher(request.path()).matches()
+                                || NODE_PATH.matcher(request.path()).matches()
+                        ? handle(request, user)
+                        : others.handle(request, info, user);
+    }
+
+    private ApiReply handle(ApiRequest request, User user) throws InterruptedException {
         var path = PATH.matcher(request.path());
-        var nodePath = NODE_PATH.matcher(request.path());
-        if (!path.matches() && !nodePath.matches()) {
-            return otherPaths.handle(request, info, user);
-        }
         if (!request.method().equals("GET")) {
             throw new ApiStatusException(ApiStatus.methodNotAllowed());
         }
         Object explanation =
-                nodePath.matches()
-                        ? explainNode(user, nodePath.group(1))
-                        : explainPod(limit(request), user, path.group(1), path.group(2));
+                path.matches()
+                        ? explainPod(limit(request), user, path.group(1), path.group(2))
+                        : explainNode(user, request.path().substring(NODE_PREFIX.length()));
         return ApiReply.json(JSON.writeValueAsBytes(explanation));
     }
 

@@ -2,9 +2,9 @@ package io.trireme.server.scheduling;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.apiserver.ObjectReader;
+import io.trireme.config.feature.Feature;
 import io.trireme.config.report.Problem;
 import io.trireme.config.report.ServerReports;
-import io.trireme.config.report.StatusSource;
 import io.trireme.scheduler.framework.DisplacedPod;
 import io.trireme.scheduler.framework.NodeLossEvaluator;
 
@@ -22,7 +22,7 @@ import java.util.Set;
  * The status's warning of fenced pods that would stop with their node and not move. The search asks
  * the scheduler, for which the status must not wait, so it runs on its own thread.
  */
-public final class FailoverSurvey implements StatusSource, AutoCloseable {
+public final class FailoverSurvey implements Feature {
     private static final Logger log = LoggerFactory.getLogger(FailoverSurvey.class);
     private static final Duration PERIOD_MIN = Duration.ofSeconds(10);
     private static final Duration PERIOD_MAX = Duration.ofMinutes(5);
