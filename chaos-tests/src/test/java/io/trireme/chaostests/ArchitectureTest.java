@@ -27,7 +27,6 @@ final class ArchitectureTest {
                                             "io.trireme.controllers..",
                                             "io.trireme.scheduler..",
                                             "io.trireme.node..")
-                                    .and(resideOutsideOfPackage("io.trireme.store.ports"))
                                     .and(resideOutsideOfPackage("io.trireme.node.kubelet.csi.v1"))
                                     .and(
                                             resideOutsideOfPackage(

@@ -10,11 +10,11 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.trireme.api.codec.YamlTrees;
 import io.trireme.api.codec.protobuf.ObjectMessage;
+import io.trireme.common.ports.FreePorts;
 import io.trireme.store.etcd.wire.CompactionRequest;
 import io.trireme.store.etcd.wire.DeleteRangeRequest;
 import io.trireme.store.etcd.wire.KVGrpc;
 import io.trireme.store.etcd.wire.PutRequest;
-import io.trireme.store.ports.FreePorts;
 
 import tools.jackson.databind.node.ObjectNode;
 

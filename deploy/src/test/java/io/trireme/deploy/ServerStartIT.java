@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.client.tls.TlsContexts;
+import io.trireme.common.ports.FreePorts;
 import io.trireme.config.HostPort;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.pki.ClusterPki;
-import io.trireme.store.ports.FreePorts;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;

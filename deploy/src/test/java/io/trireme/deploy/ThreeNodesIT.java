@@ -8,9 +8,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.codec.Json;
 import io.trireme.client.tls.TlsContexts;
+import io.trireme.common.ports.FreePorts;
 import io.trireme.config.HostPort;
 import io.trireme.config.pki.ClusterPki;
-import io.trireme.store.ports.FreePorts;
 
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;

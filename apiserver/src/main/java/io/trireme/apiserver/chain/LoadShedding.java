@@ -8,9 +8,9 @@ import io.trireme.apiserver.User;
 import io.trireme.apiserver.WaitingTime;
 import io.trireme.apiserver.flowcontrol.FlowControl;
 import io.trireme.apiserver.metrics.LabelledMetrics;
+import io.trireme.common.overload.LoadShedder;
+import io.trireme.common.overload.LoadShedder.Ticket;
 import io.trireme.serving.http.RequestHandler.Target;
-import io.trireme.store.overload.LoadShedder;
-import io.trireme.store.overload.LoadShedder.Ticket;
 
 import java.lang.ScopedValue.CallableOp;
 import java.util.concurrent.ExecutionException;

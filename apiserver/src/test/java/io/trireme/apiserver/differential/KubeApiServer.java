@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.codec.Json;
+import io.trireme.common.ports.FreePorts;
 import io.trireme.serving.http.TestPki;
-import io.trireme.store.ports.FreePorts;
 
 import org.awaitility.Awaitility;
 

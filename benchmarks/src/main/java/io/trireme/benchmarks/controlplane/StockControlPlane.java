@@ -10,9 +10,9 @@ import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
+import io.trireme.common.ports.FreePorts;
 import io.trireme.config.pki.ClusterPki;
 import io.trireme.config.wait.Wait;
-import io.trireme.store.ports.FreePorts;
 
 import java.io.IOException;
 import java.net.ConnectException;

@@ -1,7 +1,7 @@
 package io.trireme.benchmarks.etcd;
 
+import io.trireme.common.ports.FreePorts;
 import io.trireme.config.pki.ClusterPki;
-import io.trireme.store.ports.FreePorts;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.trireme.chaostests.machines;
 import io.trireme.chaostests.cluster.Kubectl;
 import io.trireme.chaostests.cluster.RunningCommand;
 import io.trireme.chaostests.cluster.TriremeScript;
-import io.trireme.store.ports.FreePorts;
+import io.trireme.common.ports.FreePorts;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.trireme.chaostests.machines;
 
-import io.trireme.store.ports.FreePorts;
+import io.trireme.common.ports.FreePorts;
 
 import java.io.IOException;
 import java.net.URI;

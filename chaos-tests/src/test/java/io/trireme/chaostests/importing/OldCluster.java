@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.trireme.chaostests.cluster.Kubectl;
 import io.trireme.chaostests.cluster.RunningCommand;
-import io.trireme.store.ports.FreePorts;
+import io.trireme.common.ports.FreePorts;
 
 import java.io.IOException;
 import java.nio.file.Files;

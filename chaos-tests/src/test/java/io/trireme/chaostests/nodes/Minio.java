@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.chaostests.cluster.RunningCommand;
 import io.trireme.chaostests.cluster.TriremeScript;
-import io.trireme.store.ports.FreePorts;
+import io.trireme.common.ports.FreePorts;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package io.trireme.protection.archive;
 
 import static org.awaitility.Awaitility.await;
 
+import io.trireme.common.ports.FreePorts;
 import io.trireme.config.ArchiveUrl;
-import io.trireme.store.ports.FreePorts;
 
 import software.amazon.awssdk.services.s3.S3Client;
 

@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 import com.codahale.metrics.MetricRegistry;
 
 import io.trireme.chaos.disk.PowerCutDisk;
+import io.trireme.common.ports.FreePorts;
 import io.trireme.config.pki.ClusterPki;
 import io.trireme.store.StoreException;
 import io.trireme.store.StoreStatus;
-import io.trireme.store.ports.FreePorts;
 import io.trireme.store.ratis.RatisStore;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreLimits;

@@ -1,9 +1,9 @@
 package io.trireme.machine.cluster;
 
 import io.trireme.api.io.Durable;
+import io.trireme.common.ports.FreePorts;
 import io.trireme.config.ConfigException;
 import io.trireme.config.HostPort;
-import io.trireme.store.ports.FreePorts;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;

@@ -1,5 +1,6 @@
 package io.trireme.machine.cluster;
 
+import io.trireme.common.ports.FreePorts;
 import io.trireme.config.CommandHint;
 import io.trireme.config.ConfigException;
 import io.trireme.config.DefaultCluster;
@@ -10,7 +11,6 @@ import io.trireme.config.pki.ClusterPki;
 import io.trireme.config.pki.ClusterPki.ClientFiles;
 import io.trireme.config.pki.PrivateFolder;
 import io.trireme.machine.cluster.ClusterLayout.Member;
-import io.trireme.store.ports.FreePorts;
 
 import java.io.Closeable;
 import java.io.IOException;

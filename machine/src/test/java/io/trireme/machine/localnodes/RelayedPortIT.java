@@ -4,8 +4,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.trireme.common.ports.FreePorts;
 import io.trireme.config.HostPort;
-import io.trireme.store.ports.FreePorts;
 
 import org.junit.jupiter.api.Test;
 

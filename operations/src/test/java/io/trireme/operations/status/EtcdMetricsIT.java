@@ -10,6 +10,7 @@ import com.codahale.metrics.MetricRegistry;
 
 import io.trireme.apiserver.metrics.LabelledMetrics;
 import io.trireme.apiserver.metrics.PrometheusText;
+import io.trireme.common.ports.FreePorts;
 import io.trireme.config.pki.ClusterPki;
 import io.trireme.store.Bytes;
 import io.trireme.store.KeyRange;
@@ -20,7 +21,6 @@ import io.trireme.store.StoreStatus;
 import io.trireme.store.Transaction;
 import io.trireme.store.core.HistoryRetention;
 import io.trireme.store.core.SpaceQuota;
-import io.trireme.store.ports.FreePorts;
 import io.trireme.store.ratis.RatisStore;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreTls;

@@ -3,10 +3,10 @@ package io.trireme.operations.status;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trireme.client.tls.TlsContexts;
+import io.trireme.common.ports.FreePorts;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.pki.ClusterPki;
 import io.trireme.operations.address.Membership;
-import io.trireme.store.ports.FreePorts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

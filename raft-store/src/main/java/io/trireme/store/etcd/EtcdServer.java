@@ -8,8 +8,8 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.trireme.common.overload.LoadShedder;
 import io.trireme.store.Store;
-import io.trireme.store.overload.LoadShedder;
 import io.trireme.store.tls.PemReader;
 
 import org.slf4j.Logger;

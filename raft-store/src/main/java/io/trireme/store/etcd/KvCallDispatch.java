@@ -11,10 +11,10 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.trireme.common.overload.LoadShedder;
+import io.trireme.common.overload.LoadShedder.Ticket;
 import io.trireme.store.etcd.wire.KVGrpc;
 import io.trireme.store.etcd.wire.RangeRequest;
-import io.trireme.store.overload.LoadShedder;
-import io.trireme.store.overload.LoadShedder.Ticket;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -8,8 +8,8 @@ import io.grpc.Server;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.MetadataUtils;
+import io.trireme.common.overload.LoadShedder;
 import io.trireme.store.memory.InMemoryStore;
-import io.trireme.store.overload.LoadShedder;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -18,11 +18,11 @@ import io.grpc.Status;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.trireme.common.overload.LoadShedder;
 import io.trireme.store.etcd.wire.KVGrpc;
 import io.trireme.store.etcd.wire.PutRequest;
 import io.trireme.store.etcd.wire.PutResponse;
 import io.trireme.store.etcd.wire.RangeRequest;
-import io.trireme.store.overload.LoadShedder;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -4,9 +4,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.codahale.metrics.MetricRegistry;
 
+import io.trireme.common.ports.FreePorts;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.StoreStatus;
-import io.trireme.store.ports.FreePorts;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.config.StoreTimeouts;

@@ -3,10 +3,10 @@ package io.trireme.server.roles;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.common.ports.FreePorts;
 import io.trireme.config.store.FixedMembers;
 import io.trireme.store.Members;
 import io.trireme.store.health.Health;
-import io.trireme.store.ports.FreePorts;
 import io.trireme.store.watch.HealthFeed;
 
 import org.junit.jupiter.api.AfterEach;

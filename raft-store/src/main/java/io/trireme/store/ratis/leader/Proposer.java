@@ -2,13 +2,13 @@ package io.trireme.store.ratis.leader;
 
 import com.codahale.metrics.Histogram;
 
+import io.trireme.common.overload.LoadShedder;
+import io.trireme.common.overload.LoadShedder.Ticket;
 import io.trireme.store.StoreException;
 import io.trireme.store.core.Command;
 import io.trireme.store.core.CommandOutcome;
 import io.trireme.store.core.Entry;
 import io.trireme.store.core.EntryCodec;
-import io.trireme.store.overload.LoadShedder;
-import io.trireme.store.overload.LoadShedder.Ticket;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.config.StoreTimeouts;
 import io.trireme.store.ratis.metrics.StoreMetrics;

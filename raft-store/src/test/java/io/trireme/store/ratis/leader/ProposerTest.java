@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.codahale.metrics.MetricRegistry;
 
+import io.trireme.common.overload.LoadShedder;
 import io.trireme.store.Bytes;
 import io.trireme.store.StoreException;
 import io.trireme.store.Transaction;
 import io.trireme.store.core.Command;
 import io.trireme.store.core.CommandOutcome;
-import io.trireme.store.overload.LoadShedder;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.config.StoreTimeouts;
 import io.trireme.store.ratis.files.DiskSpace;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.trireme.store.ports.FreePorts;
+import io.trireme.common.ports.FreePorts;
 import io.trireme.store.ratis.TestAuthority;
 import io.trireme.store.ratis.transport.Calls;
 import io.trireme.store.ratis.transport.PeerClient;

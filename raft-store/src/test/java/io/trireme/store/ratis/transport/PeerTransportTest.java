@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.common.ports.FreePorts;
 import io.trireme.store.Bytes;
-import io.trireme.store.ports.FreePorts;
 import io.trireme.store.ratis.TestAuthority;
 import io.trireme.store.ratis.config.StoreTls;
 import io.trireme.store.ratis.files.Closing;

@@ -1,10 +1,10 @@
-package io.trireme.store.overload;
+package io.trireme.common.overload;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.store.overload.LoadShedder.Ticket;
+import io.trireme.common.overload.LoadShedder.Ticket;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,4 +1,4 @@
-package io.trireme.store.overload;
+package io.trireme.common.overload;
 
 import java.util.concurrent.TimeUnit;
 

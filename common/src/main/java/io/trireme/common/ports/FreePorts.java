@@ -1,4 +1,4 @@
-package io.trireme.store.ports;
+package io.trireme.common.ports;
 
 import java.io.IOException;
 import java.net.BindException;

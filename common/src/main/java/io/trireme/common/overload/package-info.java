@@ -5,4 +5,4 @@
  * <p>A request that is shed has proposed nothing. Code that runs without a ticket is never delayed
  * or shed. Not part of the public Java API.
  */
-package io.trireme.store.overload;
+package io.trireme.common.overload;

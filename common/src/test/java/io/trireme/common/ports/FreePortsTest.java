@@ -1,4 +1,4 @@
-package io.trireme.store.ports;
+package io.trireme.common.ports;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
