@@ -207,7 +207,9 @@ final class ClusterStatusIT {
         var remote = new RemoteCluster(Endpoint.asAdmin(config.ownApi(), config.pkiDir()), LIMIT);
         try (var client = new AdminClient(remote, remote, LIMIT)) {
             var receiver = new UpgradeClient(client.on(to));
-            assertTrue(receiver.takesSeveralPackages());
+            assertTrue(
+                    get(to, "/trireme/v1/upgrade/machine").has("severalPackages"),
+                    "the command of 0.4.0 requires it");
             receiver.upload(file, info, List.of());
             assertEquals(1, receiver.download(info.sha256(), info.bytes() - 1).length);
             assertThrows(

@@ -86,7 +86,7 @@ final class StalledLeadersIT {
             send(api, "POST", "/api/v1/namespaces/default/pods", POD.formatted("single"));
             send(api, "POST", SETS, SET);
 
-            eventually().untilAsserted(() -> assertStalled(status.readWithAvailability()));
+            eventually().untilAsserted(() -> assertStalled(status.readWithVerdict()));
             String document = send(api, "GET", "/trireme/v1/cluster", "");
             assertTrue(document.contains("\"stalled\":\"replicaset-controller: "), document);
             assertTrue(
@@ -103,7 +103,7 @@ final class StalledLeadersIT {
             send(api, "PATCH", SETS + "/web", "{\"spec\":{\"replicas\":2}}");
             eventually()
                     .until(
-                            () -> StatusSummary.of(status.readWithAvailability()).problemText(),
+                            () -> StatusSummary.of(status.readWithVerdict()).problemText(),
                             text ->
                                     text.lines()
                                             .allMatch(line ->

@@ -11,9 +11,8 @@ import java.util.function.Supplier;
 
 /**
  * The mark on the Node of the machine that an operation is working on, for which fast failover
- * waits longer. It covers what no agent announces: the stop of a 0.3.0 agent, a new build that
- * crashes or hangs, and a machine that a starting server keeps busy. It is not a step, because the
- * old release plans an upgrade.
+ * waits longer. It covers what no agent announces: a new build that crashes or hangs, and a machine
+ * that a starting server keeps busy. It is not a step, because the old release plans an upgrade.
  */
 public final class MaintenanceMarker implements OperationLoops.Observer {
     /** A deposed leader's mark may arrive after its successor's first sweep. */

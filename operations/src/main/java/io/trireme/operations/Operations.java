@@ -3,7 +3,6 @@ package io.trireme.operations;
 import io.trireme.config.admin.RejectedException;
 import io.trireme.config.loop.NextChange;
 import io.trireme.operations.OperationStore.Version;
-import io.trireme.store.ClusterVersion;
 import io.trireme.store.Consistency;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
@@ -22,7 +21,6 @@ public final class Operations implements TaskSource {
     private static final Logger log = LoggerFactory.getLogger(Operations.class);
     private static final int TEXT_MAX = 2000;
 
-    private final Store store;
     private final OperationStore stored;
     private final String clusterId;
     private final ClusterState cluster;
@@ -53,7 +51,6 @@ public final class Operations implements TaskSource {
             ClusterState cluster,
             List<OperationKind> kinds,
             InstantSource clock) {
-        this.store = store;
         this.stored = new OperationStore(store, clusterId);
         this.clusterId = clusterId;
         this.cluster = cluster;
@@ -96,11 +93,6 @@ public final class Operations implements TaskSource {
      */
     public Plan plan(Request request) throws IOException, InterruptedException {
         requireIdle(findConfirmed());
-        if (!store.clusterVersion().isAtLeast(ClusterVersion.OPERATIONS)) {
-            throw new RejectedException(
-                    "this needs cluster version %s; upgrade all servers, and run `trireme upgrade finish`"
-                            .formatted(ClusterVersion.OPERATIONS));
-        }
         Plan plan = kind(request).plan(request.parameters(), cluster);
         if (plan.stopsServers() && !cluster.survivesStop() && !request.allowDowntime()) {
             throw new RejectedException(

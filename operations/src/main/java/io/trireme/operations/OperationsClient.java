@@ -44,7 +44,7 @@ public record OperationsClient(AdminClient json) implements TaskSource {
                 .orElseThrow();
     }
 
-    /** Describes what {@link #control} would do. It only reads, so it works with every release. */
+    /** Describes what {@link #control} would do. It only reads. */
     public List<String> preview(Operations.Control control)
             throws IOException, InterruptedException {
         OperationStatus status =

@@ -101,8 +101,6 @@ final class StorageCheckIT {
                         1,
                         "ok: the data that node-3 wrote",
                         remedy);
-                assertPrints(
-                        trireme("upgrade check", "server-1"), 0, pod + " will not move", remedy);
                 Result explained = trireme("explain node", node);
                 assertTrue(
                         explained

@@ -59,11 +59,13 @@ public final class SimulatedView {
                         Optional.empty(),
                         Duration.ZERO,
                         server.isReady() ? "" : "not ready",
-                        new ServerReport.Setup(false, false),
-                        new ServerReport.Certificates(Optional.empty(), true),
-                        new ServerReport.Backups(true, false, Optional.empty()),
+                        new ServerReport.Setup(
+                                false, false, Optional.empty(), Optional.empty(), Optional.empty()),
+                        new ServerReport.Certificates(Optional.empty(), true, Optional.empty()),
+                        new ServerReport.Backups(
+                                true, false, Optional.empty(), Optional.empty(), Optional.empty()),
                         WriteRates.NONE,
-                        Optional.empty(),
+                        HealthFindings.NONE,
                         Optional.empty(),
                         Optional.empty());
         return new ServerReport(

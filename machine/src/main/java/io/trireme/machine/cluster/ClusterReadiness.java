@@ -114,11 +114,10 @@ public final class ClusterReadiness {
 
         String missing = "";
         for (ServerStatus server : status.servers()) {
-            Optional<String> problem = status.findProblem(server);
-            if (problem.isEmpty()) {
+            if (server.ready()) {
                 tell(server.name(), "ready");
             } else {
-                missing = server.name() + " (" + problem.get() + ")";
+                missing = server.name() + " (" + server.reason() + ")";
             }
         }
         for (String leader : LEADERS) {

@@ -62,7 +62,7 @@ final class StartupCheck implements AutoCloseable {
         if (status.isEmpty()) {
             status = Optional.of(platform.openStatus());
         }
-        ClusterStatus cluster = status.get().read();
+        ClusterStatus cluster = status.get().readWithVerdict();
         // A rotation may have replaced the credentials.
         if (cluster.servers().stream().anyMatch(one -> one.state() == ServerStatus.State.UNKNOWN)) {
             closeStatus();

@@ -254,21 +254,16 @@ public final class Addons implements Feature {
         };
     }
 
-    private void requireVersion(ClusterVersion needed, String feature) {
-        if (!store.store().clusterVersion().isAtLeast(needed)) {
-            throw new RejectedException(
-                    "%s needs cluster version %s; upgrade all servers, and run `trireme upgrade finish`. Nothing was changed"
-                            .formatted(feature, needed));
-        }
-    }
-
     private void requireAllowed(Change change, Optional<Spec> before) {
         String name = change.name();
         boolean release = change.options().containsKey(Change.HELM_NAMESPACE);
-        requireVersion(ClusterVersion.OPERATIONS, "an add-on");
         // A leader of release 0.4.0 would prune all objects, since a release stores only CRDs.
-        if (release && before.filter(old -> !old.isRelease()).isPresent()) {
-            requireVersion(ClusterVersion.HELM_HANDOVER, "handing " + name + " over to Helm");
+        if (release
+                && before.filter(old -> !old.isRelease()).isPresent()
+                && !store.store().clusterVersion().isAtLeast(ClusterVersion.HELM_HANDOVER)) {
+            throw new RejectedException(
+                    "handing %s over to Helm needs cluster version %s; upgrade all servers, and run `trireme upgrade finish`. Nothing was changed"
+                            .formatted(name, ClusterVersion.HELM_HANDOVER));
         }
         requireValidName(name);
         if (change.source().length() > SOURCE_LENGTH_MAX) {

@@ -39,10 +39,6 @@ final class FailureCauses {
                                     + BusyboxImages.PAUSE
                                     + "\" in /etc/containerd/config.toml and restart containerd"),
                     new Symptom(
-                            "ErrImagePull",
-                            "the agent is too old to build " + BusyboxImages.BUSYBOX,
-                            "upgrade Trireme on the node"),
-                    new Symptom(
                             "\\b53\\b.*already in use",
                             "another program has taken port 53",
                             FREE_PORT_53),

@@ -95,7 +95,7 @@ public record SettingsOperation(SettingsFollower follower, Reports reports, Inst
             if (view.reports().get(server).isEmpty()) {
                 throw new RejectedException(
                         server
-                                + " is down, is starting or runs an older build; a change of settings needs every server");
+                                + " is down or is starting; a change of settings needs every server");
             }
             for (String key : change.set().keySet()) {
                 if (!view.knows(server, key)) {

@@ -40,7 +40,7 @@ public record SettingsView(
      * The response of {@link SettingsRoute}.
      *
      * @param differing the cluster-wide keys on which the servers disagree
-     * @param silent the servers that are unreachable or too old to report
+     * @param silent the servers that are unreachable or starting
      * @param problems one for each server that does not run with the cluster settings
      */
     public record Document(
@@ -94,25 +94,9 @@ public record SettingsView(
 
     private List<String> variants(String key) {
         return reporting().stream()
-                .map(server -> canonical(key, value(server, key)))
+                .map(server -> value(server, key).canonical())
                 .distinct()
                 .toList();
-    }
-
-    /**
-     * A configured value has no canonical form on a release whose default it is, as for 8192
-     * connections on 0.3.0. It then takes that of a server with the same text.
-     */
-    private String canonical(String key, SettingValue value) {
-        if (!value.canonical().isEmpty() || value.source().equals(SettingValue.DEFAULT)) {
-            return value.canonical();
-        }
-        return reporting().stream()
-                .map(server -> value(server, key))
-                .filter(other -> other.text().equals(value.text()) && !other.canonical().isEmpty())
-                .map(SettingValue::canonical)
-                .findFirst()
-                .orElse("");
     }
 
     private List<String> reporting() {
@@ -152,7 +136,7 @@ public record SettingsView(
                                 value.text(),
                                 value.source(),
                                 value.hidden(),
-                                variants.indexOf(canonical(key, value)) + 1,
+                                variants.indexOf(value.canonical()) + 1,
                                 names)));
         return rows;
     }

@@ -40,7 +40,6 @@ record ClusterDocument(
         Function<Member, Optional<String>> apiUrls,
         boolean local,
         String commandOptions) {
-    private static final String FIRST_RELEASE = "0.1.0";
 
     ObjectNode toJson(List<StatusSource> sources) {
         ObjectNode root = JsonNodeFactory.instance.objectNode();
@@ -118,7 +117,6 @@ record ClusterDocument(
     private void server(ObjectNode into, ServerView server, Optional<String> operation) {
         var details = server.details();
         var advice = StopAdvice.of(server, view, operation);
-        boolean silentOnReadiness = server.isReachable() && server.isFirstRelease();
         into.put("name", server.name())
                 .put(
                         "apiUrl",
@@ -128,14 +126,8 @@ record ClusterDocument(
                 .put("peerAddress", server.member().address())
                 .put("reachable", server.isReachable())
                 .put("ageSeconds", Times.seconds(server.age()))
-                .put(
-                        "ready",
-                        silentOnReadiness ? null : Boolean.valueOf(server.notReady().isEmpty()))
-                .put(
-                        "reason",
-                        silentOnReadiness
-                                ? "the first release does not report its readiness"
-                                : server.notReady())
+                .put("ready", server.ready())
+                .put("reason", server.notReady())
                 .put("unhealthy", view.findCause(server).orElse(null))
                 .put("loading", server.health().loading())
                 .put("role", view.role(server))
@@ -144,10 +136,7 @@ record ClusterDocument(
                 .put("index", server.raft().map(ServerReport.Raft::index).orElse(null))
                 .put("lag", view.lag(server).orElse(null))
                 .put("version", server.report().map(ServerReport::version).orElse(null))
-                .put(
-                        "release",
-                        details.map(ServerReport.Details::release)
-                                .orElse(server.isFirstRelease() ? FIRST_RELEASE : null))
+                .put("release", details.map(ServerReport.Details::release).orElse(null))
                 .put(
                         "certificatesExpire",
                         text(details.flatMap(one -> one.certificates().expire())))

@@ -20,7 +20,7 @@ record ClusterFacts(
     record Server(
             String name,
             boolean reachable,
-            Optional<Boolean> ready,
+            boolean ready,
             String reason,
             Optional<String> unhealthy,
             String role,
@@ -30,19 +30,11 @@ record ClusterFacts(
         boolean isDown() {
             return !reachable && reason.equals(REFUSED);
         }
-
-        boolean isReady() {
-            return ready.orElse(reachable);
-        }
     }
 
     record Leader(String role, Optional<String> leader, boolean lapsed, Optional<String> stalled) {}
 
     record Space(boolean full) {}
-
-    Optional<Server> find(String name) {
-        return servers.stream().filter(one -> one.name().equals(name)).findFirst();
-    }
 
     /**
      * Whether the other servers may have a quorum that this one is no part of. A server that waits

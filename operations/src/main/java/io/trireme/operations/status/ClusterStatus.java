@@ -3,8 +3,8 @@ package io.trireme.operations.status;
 import io.trireme.operations.status.ServerStatus.LeaseStatus;
 import io.trireme.store.ClusterVersion;
 
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 import java.time.Instant;
 import java.util.Comparator;
@@ -12,84 +12,84 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.BinaryOperator;
 
-/** All servers, and the leaders as the best informed of them tells it. */
-public record ClusterStatus(
-        List<ServerStatus> servers,
-        SortedMap<String, LeaseStatus> leaders,
-        Availability availability) {
-
-    public ClusterStatus(List<ServerStatus> servers, SortedMap<String, LeaseStatus> leaders) {
-        this(servers, leaders, Availability.NONE);
+/**
+ * The responses that this machine got from a cluster. Every judgement is read from {@code cluster}.
+ *
+ * @param servers each as it sees itself
+ * @param cluster one server's {@code /trireme/v1/cluster}; a missing node if none has sent it
+ * @param failure why a responding server has not sent it; otherwise empty
+ */
+public record ClusterStatus(List<ServerStatus> servers, JsonNode cluster, String failure) {
+    static ClusterStatus of(List<ServerStatus> servers) {
+        return new ClusterStatus(List.copyOf(servers), MissingNode.getInstance(), "");
     }
 
-    public static ClusterStatus of(List<ServerStatus> servers) {
+    /** The Leases. A server that is cut off may know only old holders, so the newest counts. */
+    public SortedMap<String, LeaseStatus> leaders() {
         var leaders = new TreeMap<String, LeaseStatus>();
-        // A server that lost touch may know only old holders: the newest renewal of all counts.
+        var newest = BinaryOperator.maxBy(Comparator.comparing(LeaseStatus::renewed));
         for (ServerStatus server : servers) {
-            server.leases()
-                    .forEach((name, lease) ->
-                            leaders.merge(
-                                    name,
-                                    lease,
-                                    (one, other) ->
-                                            newerFirst().compare(one, other) <= 0 ? one : other));
+            server.leases().forEach((name, lease) -> leaders.merge(name, lease, newest));
         }
-        return new ClusterStatus(List.copyOf(servers), leaders);
+        return leaders;
     }
 
-    private static Comparator<LeaseStatus> newerFirst() {
-        return Comparator.comparing(LeaseStatus::renewed).reversed();
+    /** A server's entry in the document; a missing node if it has none. */
+    JsonNode member(String name) {
+        return entry("servers", "name", name);
     }
 
-    /** Why a server is unhealthy or not ready. */
-    public Optional<String> findProblem(ServerStatus server) {
-        return findCause(server)
-                .or(() -> Optional.of(server.reason()).filter(_ -> !server.ready()));
+    JsonNode entry(String list, String key, String value) {
+        return cluster.path(list)
+                .valueStream()
+                .filter(one -> one.path(key).asString("").equals(value))
+                .findFirst()
+                .orElse(MissingNode.getInstance());
     }
 
     /** What a server that has just started still lacks before another one may stop. */
     public Optional<String> findStartProblem(String name) {
-        Optional<ServerStatus> server =
-                servers.stream().filter(one -> one.name().equals(name)).findFirst();
-        if (server.isEmpty()) {
-            return Optional.of("it is not a member");
-        }
-        if (server.get().raft().isEmpty()) {
+        // The document may still have the report of the server's previous process.
+        if (servers.stream().anyMatch(one -> one.name().equals(name) && one.raft().isEmpty())) {
             return Optional.of("it does not respond yet");
         }
-        return findProblem(server.get())
-                .or(() ->
-                        server.filter(one -> one.raft().get().lag() > ClusterView.LAG_MAX_ENTRIES)
-                                .map(_ -> "it is catching up"))
-                .or(() ->
-                        server.filter(one -> one.health().loading())
-                                .map(_ -> "its informers are loading"));
+        JsonNode member = member(name);
+        if (member.isMissingNode()) {
+            return Optional.of(failure.isEmpty() ? "it is not a member" : failure);
+        }
+        if (member.hasNonNull("unhealthy")) {
+            return text(member.path("unhealthy"));
+        }
+        if (!member.path("ready").asBoolean(false)) {
+            return Optional.of(member.path("reason").asString(""));
+        }
+        if (member.path("lag").asLong(0) > ClusterView.LAG_MAX_ENTRIES) {
+            return Optional.of("it is catching up");
+        }
+        return Optional.of("its informers are loading")
+                .filter(_ -> member.path("loading").asBoolean(false));
     }
 
-    /** Why the health model finds a server unhealthy. One that is down has a better explanation. */
-    Optional<String> findCause(ServerStatus server) {
-        return HealthFindings.findCause(server, servers)
-                .filter(cause ->
-                        server.state() != ServerStatus.State.DOWN
-                                || HealthFindings.explainsExit(cause));
-    }
-
-    /** Why the leader of one of {@link #leaders} gets no work done. */
-    Optional<String> findStall(String component) {
-        return servers.stream()
-                .filter(server -> server.name().equals(leaders.get(component).holder()))
-                .findFirst()
-                .flatMap(server -> server.health().findStall(component));
+    /** Whether a responding server leads, and has recently heard from a majority. */
+    public boolean hasQuorum() {
+        return raftLeader().isPresent();
     }
 
     /**
-     * Whether a quorum stands behind this: one of those that answer leads, and has lately heard of
-     * a majority.
+     * Whether the reporting server has a quorum, whose leader may be out of this machine's reach.
      */
-    public boolean hasQuorum() {
-        return raftLeader().isPresent();
+    public boolean reportsQuorum() {
+        return cluster.at("/quorum/available").asBoolean(false);
+    }
+
+    /** Whether the reporting server cannot reach the servers that did not respond here either. */
+    public boolean confirmsLosses() {
+        return servers.stream()
+                .allMatch(one ->
+                        one.raft().isPresent()
+                                || !member(one.name()).path("reachable").asBoolean(true));
     }
 
     /** The leader that has a quorum; of two, the one with the later term. */
@@ -101,12 +101,12 @@ public record ClusterStatus(
 
     /** The responding servers: the leader, then the ready ones, then by their Raft term. */
     List<ServerStatus> bestInformedFirst() {
-        Optional<ServerStatus> leader = raftLeader();
+        Optional<String> leader = raftLeader().map(ServerStatus::name);
         return servers.stream()
                 .filter(server -> server.raft().isPresent())
                 .sorted(
                         Comparator.comparing((ServerStatus server) ->
-                                        leader.filter(server::equals).isEmpty())
+                                        leader.filter(server.name()::equals).isEmpty())
                                 .thenComparing(server -> !server.ready())
                                 .thenComparingLong(server -> -server.raft().orElseThrow().term()))
                 .toList();
@@ -117,11 +117,6 @@ public record ClusterStatus(
                 && raft.lastContact().compareTo(ClusterView.SILENCE_MAX) <= 0;
     }
 
-    /** False if no leader responded and a server whose state is unknown may be one. */
-    public boolean isQuorumKnown() {
-        return hasQuorum() || count(ServerStatus.State.UNKNOWN) == 0;
-    }
-
     /** Why Secrets are stored in plaintext, if a server says that they are. */
     Optional<String> secretsUnencrypted() {
         return servers.stream()
@@ -130,29 +125,18 @@ public record ClusterStatus(
                 .findFirst();
     }
 
-    long count(ServerStatus.State state) {
-        return servers.stream().filter(server -> server.state() == state).count();
+    boolean has(ServerStatus.State state) {
+        return servers.stream().anyMatch(server -> server.state() == state);
     }
 
-    /** Empty if no server responded. */
-    public Optional<Integer> clusterVersion() {
-        return highest(ServerStatus.Versions::cluster);
-    }
-
-    Optional<Integer> newestServerVersion() {
-        return highest(ServerStatus.Versions::server);
-    }
-
-    private Optional<Integer> highest(Function<ServerStatus.Versions, Integer> field) {
+    /** The highest versions that the responding servers report. */
+    Optional<ServerStatus.Versions> versions() {
         return servers.stream()
                 .flatMap(server -> server.versions().stream())
-                .map(field)
-                .max(Comparator.naturalOrder());
-    }
-
-    /** The responding servers that are older than another one. */
-    List<String> olderThanNewest() {
-        return olderThan(newestServerVersion().orElse(0));
+                .reduce((one, other) ->
+                        new ServerStatus.Versions(
+                                Math.max(one.server(), other.server()),
+                                Math.max(one.cluster(), other.cluster())));
     }
 
     /** The responding servers that are older than this build. */
@@ -160,93 +144,52 @@ public record ClusterStatus(
         return olderThan(ClusterVersion.CURRENT.value());
     }
 
-    private List<String> olderThan(int version) {
+    List<String> olderThan(int version) {
         return servers.stream()
                 .filter(one -> one.versions().filter(own -> own.server() < version).isPresent())
                 .map(ServerStatus::name)
                 .toList();
     }
 
-    /**
-     * When the servers that answered last knew what the cluster as a whole had agreed on: now with
-     * a quorum, else the newest sign of a leader.
-     *
-     * @return empty when none knows of any
-     */
+    /** The last time at which the cluster is known to have had a quorum. */
     public Optional<Instant> asOf(Instant now) {
         if (hasQuorum()) {
             return Optional.of(now);
         }
-        return leaders.values().stream()
-                .map(LeaseStatus::renewed)
-                .flatMap(renewed -> Times.parse(renewed).stream())
+        return leaders().values().stream()
+                .flatMap(lease -> Times.parse(lease.renewed()).stream())
                 .max(Comparator.naturalOrder());
     }
 
-    /**
-     * The facts in {@code status -o json}.
-     *
-     * @param now when the servers were asked
-     * @param nodes the real nodes of a local cluster
-     */
-    ObjectNode toJson(Instant now, List<LocalNodeStatus> nodes) {
-        ObjectNode root = JsonNodeFactory.instance.objectNode();
-        var list = root.putArray("servers");
-        for (ServerStatus server : servers) {
-            var one = list.addObject();
-            one.put("name", server.name());
-            server.pid().ifPresentOrElse(pid -> one.put("pid", pid), () -> one.putNull("pid"));
-            one.put("apiAddress", server.apiAddress());
-            one.put("ready", server.ready());
-            one.put("unhealthy", findCause(server).orElse(null));
-            one.put("loading", server.health().loading());
-            one.put("state", server.state().label());
-            one.put("version", server.versions().map(ServerStatus.Versions::server).orElse(null));
-            if (!server.reason().isEmpty()) {
-                one.put("reason", server.reason());
-            }
-            server.raft()
-                    .ifPresentOrElse(
-                            raft ->
-                                    one.put("raftRole", raft.role())
-                                            .put("term", raft.term())
-                                            .put("appliedIndex", raft.appliedIndex())
-                                            .put("lag", raft.lag())
-                                            .put("full", raft.full())
-                                            .put("revision", raft.revision()),
-                            () ->
-                                    one.putNull("raftRole")
-                                            .putNull("term")
-                                            .putNull("appliedIndex")
-                                            .putNull("lag")
-                                            .putNull("revision"));
-        }
-        var leads = root.putObject("leaders");
-        leaders.forEach((name, lease) ->
-                leads.putObject(name)
-                        .put("holder", lease.holder())
-                        .put("lapsed", lease.lapsed())
-                        .put("stalled", findStall(name).orElse(null))
-                        .put("since", lease.since())
-                        .put("transitions", lease.transitions()));
+    boolean reports(String problemId) {
+        return !entry("problems", "id", problemId).isMissingNode();
+    }
 
-        root.put("quorum", hasQuorum());
-        root.put("quorumKnown", isQuorumKnown());
-        root.put("clusterVersion", clusterVersion().orElse(null));
-        availability.putInto(root);
-        secretsUnencrypted().ifPresent(reason -> root.put("secretsUnencrypted", reason));
-        asOf(now)
-                .ifPresentOrElse(
-                        time -> root.put("asOf", time.toString()), () -> root.putNull("asOf"));
-        for (var node : nodes) {
-            root.withArrayProperty("nodes")
-                    .addObject()
-                    .put("name", node.name())
-                    .put("address", node.address())
-                    .put("initPid", node.init().orElse(null))
-                    .put("containerdPid", node.containerd().orElse(null))
-                    .put("agentPid", node.agent().orElse(null));
-        }
-        return root;
+    /** What the next HA level needs. */
+    Optional<String> nextLevel() {
+        return text(cluster.at("/level/next"));
+    }
+
+    Optional<JsonNode> offSite() {
+        return Optional.of(cluster.at("/backup/offSite"))
+                .filter(copy -> copy.path("enabled").asBoolean(false));
+    }
+
+    /** Whether the first backup or a running server's readiness is still to come. */
+    boolean isStarting() {
+        boolean backupPending =
+                cluster.at("/backup/scheduled").asBoolean(false)
+                        && !cluster.path("backup").hasNonNull("last")
+                        && !reports("backup-failed");
+        return backupPending
+                || cluster.path("servers")
+                        .valueStream()
+                        .filter(one -> one.path("reachable").asBoolean(false))
+                        .anyMatch(one ->
+                                !one.path("ready").asBoolean(false) || one.hasNonNull("unhealthy"));
+    }
+
+    static Optional<String> text(JsonNode value) {
+        return Optional.of(value).filter(JsonNode::isString).map(JsonNode::asString);
     }
 }

@@ -143,9 +143,19 @@ record ClusterView(
                 (int) servers.stream().filter(ServerView::votes).count());
     }
 
-    /** Why the health model finds a member unhealthy. */
+    /**
+     * Returns why a member is unhealthy. Its own finding is the most exact. That of another server
+     * counts only if that one is ready and healthy: to a server that is cut off, all others look
+     * unhealthy.
+     */
     Optional<String> findCause(ServerView server) {
-        return HealthFindings.findCause(server, servers);
+        Stream<ServerView> witnesses =
+                servers.stream()
+                        .filter(other ->
+                                other.ready() && other.health().findCause(other.name()).isEmpty());
+        return Stream.concat(Stream.of(server), witnesses)
+                .flatMap(one -> one.health().findCause(server.name()).stream())
+                .findFirst();
     }
 
     /** Why the holder of a Lease gets no work done. */
@@ -159,9 +169,7 @@ record ClusterView(
     boolean isHealthy(ServerView server) {
         return server.ready()
                 && findCause(server).isEmpty()
-                // The first release gives no record of its followers, and so no comparable lag.
-                && (leader().filter(ServerView::isFirstRelease).isPresent()
-                        || lag(server).orElse(0L) <= LAG_MAX_ENTRIES);
+                && lag(server).orElse(0L) <= LAG_MAX_ENTRIES;
     }
 
     int healthyVoters() {

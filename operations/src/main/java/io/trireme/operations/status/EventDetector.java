@@ -110,8 +110,7 @@ final class EventDetector {
         var leader = view.store().leader().flatMap(view::find);
         boolean leads = leader.filter(one -> one.name().equals(view.self())).isPresent();
         // Without a quorum, a change comes from replaying the log.
-        if (!before.hasQuorum()
-                || !(leads || leader.filter(ServerView::isFirstRelease).isPresent())) {
+        if (!before.hasQuorum() || !leads) {
             return List.of();
         }
         var events = new ArrayList<ClusterEvent>();
@@ -121,7 +120,7 @@ final class EventDetector {
                             events.add(
                                     change.toEvent(
                                             view,
-                                            leads,
+                                            true,
                                             "membership",
                                             about(
                                                     Optional.empty(),
@@ -136,7 +135,7 @@ final class EventDetector {
                                         server.name() + " was removed from the cluster.")
                                 .toEvent(
                                         view,
-                                        leads,
+                                        true,
                                         "membership",
                                         about(Optional.of(server.name()), Optional.empty(), view)));
             }

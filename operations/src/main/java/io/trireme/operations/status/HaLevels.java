@@ -31,7 +31,6 @@ record HaLevels(List<Level> levels) {
      * @param schedulers the servers that run the built-in scheduler
      * @param realNodes the ready nodes that are not hollow and can start pods
      * @param fastFailover whether all servers have {@code node-failover: fast}
-     * @param upgradable whether no server is of the first release
      * @param renewable whether all servers can renew their certificates
      */
     record Facts(
@@ -44,7 +43,6 @@ record HaLevels(List<Level> levels) {
             int schedulers,
             int realNodes,
             boolean fastFailover,
-            boolean upgradable,
             boolean renewable) {
         /**
          * @param local whether each server counts as a machine, wherever it runs
@@ -53,7 +51,6 @@ record HaLevels(List<Level> levels) {
             List<ServerView> healthy = view.servers().stream().filter(view::isHealthy).toList();
             List<ServerReport.Details> known =
                     view.reachable().flatMap(server -> server.details().stream()).toList();
-            boolean upgradable = view.servers().stream().noneMatch(ServerView::isFirstRelease);
             List<ServerReport.Backups> backups =
                     known.stream()
                             .map(ServerReport.Details::backups)
@@ -76,18 +73,13 @@ record HaLevels(List<Level> levels) {
                     view.voters(),
                     view.failuresTolerated(),
                     healthy.size(),
-                    // The first release always runs it.
                     (int)
                             healthy.stream()
-                                    .filter(server ->
-                                            server.details()
-                                                    .map(one -> one.setup().scheduler())
-                                                    .orElse(true))
+                                    .flatMap(server -> server.details().stream())
+                                    .filter(one -> one.setup().scheduler())
                                     .count(),
                     nodes.realReady(),
-                    // The first release does not have it.
-                    upgradable && known.stream().allMatch(one -> one.setup().fastFailover()),
-                    upgradable,
+                    known.stream().allMatch(one -> one.setup().fastFailover()),
                     known.stream().allMatch(one -> one.certificates().renewable()));
         }
     }
@@ -176,9 +168,6 @@ record HaLevels(List<Level> levels) {
     }
 
     private static String maintenance(Facts facts) {
-        if (!facts.upgradable()) {
-            return "every server upgraded from the first release";
-        }
         return facts.renewable()
                 ? ""
                 : "the CA keys on every server, so that it renews its certificates";

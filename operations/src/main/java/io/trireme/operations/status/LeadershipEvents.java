@@ -15,8 +15,7 @@ import java.util.Optional;
  * Derives elections and takeovers from successive views. Pure, and used by one thread.
  *
  * <p>The winner records the event: it knows the cause, and its log is current. The others copy it.
- * If the winner records nothing, as the first release and an external scheduler, each server
- * records what it saw.
+ * An external scheduler records nothing, so each server records its takeovers.
  */
 final class LeadershipEvents {
     private final Map<String, Handover> recorded = new HashMap<>();
@@ -47,8 +46,6 @@ final class LeadershipEvents {
             return Optional.empty();
         }
         String name = leader.get().name();
-        boolean won = name.equals(view.self());
-        boolean records = won || (last.isPresent() && leader.get().isFirstRelease());
         var subject =
                 new Subject(
                         Optional.of("store"),
@@ -56,15 +53,15 @@ final class LeadershipEvents {
                         Optional.of(name),
                         term,
                         Optional.empty());
-        EventCause cause = electionCause(name, won, ending);
+        EventCause cause = electionCause(name, ending);
         last = Optional.of(new Term(term, name, view.nanos()));
         quorumLost = false;
-        return records
-                ? Optional.of(cause.toEvent(view, won, ClusterEvent.ELECTION, subject))
+        return name.equals(view.self())
+                ? Optional.of(cause.toEvent(view, true, ClusterEvent.ELECTION, subject))
                 : Optional.empty();
     }
 
-    private EventCause electionCause(String leader, boolean won, Optional<Ending> ending) {
+    private EventCause electionCause(String leader, Optional<Ending> ending) {
         String elected = leader + " became the Raft leader";
         if (last.isEmpty()) {
             return new EventCause("startup", elected + " after it started.");
@@ -96,7 +93,7 @@ final class LeadershipEvents {
                                         .formatted(elected, before.leader()));
             };
         }
-        return won && !before.leader().equals(leader)
+        return !before.leader().equals(leader)
                 ? new EventCause(
                         "leader-silent",
                         "%s after %s went silent.".formatted(elected, before.leader()))
@@ -109,7 +106,7 @@ final class LeadershipEvents {
         }
         String holder = lease.holder().get();
         boolean won = holder.equals(view.self());
-        if (!won && !view.find(holder).map(ServerView::isFirstRelease).orElse(true)) {
+        if (!won && view.find(holder).isPresent()) {
             return Optional.empty();
         }
         recorded.put(lease.role(), handover);

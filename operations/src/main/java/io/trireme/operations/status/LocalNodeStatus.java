@@ -8,9 +8,4 @@ public record LocalNodeStatus(
         String address,
         Optional<Long> init,
         Optional<Long> containerd,
-        Optional<Long> agent) {
-
-    public boolean running() {
-        return init.isPresent() && containerd.isPresent() && agent.isPresent();
-    }
-}
+        Optional<Long> agent) {}

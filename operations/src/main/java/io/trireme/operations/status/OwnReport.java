@@ -150,7 +150,7 @@ public final class OwnReport {
                         supplied.required("certificates"), ServerReport.Certificates.class),
                 ReportExchange.fromTree(supplied.required("backups"), ServerReport.Backups.class),
                 writes(),
-                Optional.of(health()),
+                health(),
                 store.lastRepair(),
                 supplied.optional("capacity")
                         .map(tree -> ReportExchange.fromTree(tree, Capacity.Report.class)));

@@ -47,7 +47,7 @@ public final class RecoveryAdvice {
         List<String> voters =
                 status.servers().stream()
                         .map(ServerStatus::name)
-                        .filter(name -> !status.availability().isLearner(name))
+                        .filter(name -> status.member(name).path("voter").asBoolean(true))
                         .toList();
         long lost =
                 voters.stream()

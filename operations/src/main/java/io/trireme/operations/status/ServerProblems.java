@@ -87,7 +87,7 @@ record ServerProblems(ClusterFacts cluster) {
             problems.add(down(name, server.reason()));
         } else if (!server.reachable()) {
             problems.add(unreachable(name, server.reason()));
-        } else if (!server.isReady() && cause.filter(server.reason()::contains).isEmpty()) {
+        } else if (!server.ready() && cause.filter(server.reason()::contains).isEmpty()) {
             String message = name + ": " + server.reason();
             problems.add(Problem.error("server-not-ready", message, Problem.SERVER_LOG).on(name));
         }

@@ -18,7 +18,7 @@ import java.util.Optional;
  * or removed.
  *
  * @param version the highest cluster version that it supports
- * @param details empty for a server of the first release, and one that is starting or stopping
+ * @param details empty for a server that is starting or stopping
  */
 record ServerReport(String name, int version, Raft raft, Optional<Details> details) {
     /**
@@ -42,9 +42,8 @@ record ServerReport(String name, int version, Raft raft, Optional<Details> detai
 
     /**
      * @param notReady the failing checks of {@code /readyz}; empty if it is ready
-     * @param health empty from an older server
      * @param lastRepair the start of its last self-repair
-     * @param capacity empty from an older server
+     * @param capacity empty while it starts
      */
     record Details(
             String release,
@@ -55,45 +54,36 @@ record ServerReport(String name, int version, Raft raft, Optional<Details> detai
             Certificates certificates,
             Backups backups,
             WriteRates writes,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<HealthFindings> health,
+            HealthFindings health,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> lastRepair,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Capacity.Report> capacity) {}
 
     /**
      * @param scheduler whether it runs the built-in scheduler
-     * @param settings empty from an older server
-     * @param build empty from an older server
-     * @param oneAddress whether it has a virtual IP or a load balancer; empty from an older server
+     * @param settings empty while it starts
+     * @param build empty while its package is being replaced
+     * @param oneAddress whether it has a virtual IP or a load balancer; empty from 0.4.0
      */
     record Setup(
             boolean scheduler,
             boolean fastFailover,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SettingsReport> settings,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RunningBuild> build,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> oneAddress) {
-        Setup(boolean scheduler, boolean fastFailover) {
-            this(scheduler, fastFailover, Optional.empty(), Optional.empty(), Optional.empty());
-        }
-    }
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> oneAddress) {}
 
     /**
      * @param renewable whether it has the CA keys to renew them
-     * @param trust a digest of its API's CAs and its service account key; empty from an older
-     *     server
+     * @param trust a digest of its API's CAs and its service account key
      */
     record Certificates(
             Optional<Instant> expire,
             boolean renewable,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> trust) {
-        Certificates(Optional<Instant> expire, boolean renewable) {
-            this(expire, renewable, Optional.empty());
-        }
-    }
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> trust) {}
 
     /**
      * @param failing whether the last attempt failed
-     * @param archive read only by the archive; empty from an older server
-     * @param copies empty from an older server
+     * @param archive read only by the archive
+     * @param copies empty from 0.4.0
      */
     record Backups(
             boolean scheduled,
@@ -101,9 +91,6 @@ record ServerReport(String name, int version, Raft raft, Optional<Details> detai
             Optional<Instant> last,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ObjectNode> archive,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Copies> copies) {
-        Backups(boolean scheduled, boolean failing, Optional<Instant> last) {
-            this(scheduled, failing, last, Optional.empty(), Optional.empty());
-        }
 
         boolean haveSucceeded() {
             return scheduled && last.isPresent() && !failing;

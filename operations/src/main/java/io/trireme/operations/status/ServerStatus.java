@@ -1,6 +1,8 @@
 package io.trireme.operations.status;
 
-import static java.util.Objects.requireNonNull;
+import io.trireme.config.admin.ServerDiscovery.Server;
+
+import tools.jackson.databind.JsonNode;
 
 import java.time.Duration;
 import java.util.Locale;
@@ -18,7 +20,7 @@ import java.util.TreeMap;
  * @param leases the holders that this server knows, by {@code controller-manager} and {@code
  *     scheduler}
  * @param versions empty when it did not respond
- * @param secretsUnencrypted why Secrets are stored in plaintext, if the server says that they are
+ * @param secretsUnencrypted why Secrets are stored in plaintext; empty if they are not
  */
 public record ServerStatus(
         String name,
@@ -30,72 +32,49 @@ public record ServerStatus(
         SortedMap<String, LeaseStatus> leases,
         State state,
         Optional<Versions> versions,
-        String secretsUnencrypted,
-        HealthFindings health)
-        implements HealthFindings.Reporter {
-    public ServerStatus {
-        requireNonNull(name, "name");
-        requireNonNull(apiAddress, "apiAddress");
-    }
-
-    /** Without a report on encryption or health. */
-    public ServerStatus(
-            String name,
-            Optional<Long> pid,
-            String apiAddress,
-            boolean ready,
-            String reason,
-            Optional<Raft> raft,
-            SortedMap<String, LeaseStatus> leases,
-            State state,
-            Optional<Versions> versions) {
-        this(
-                name,
-                pid,
-                apiAddress,
-                ready,
-                reason,
-                raft,
-                leases,
-                state,
-                versions,
-                "",
-                HealthFindings.NONE);
-    }
-
-    /** Without versions; down if it has no {@code raft}. */
-    public ServerStatus(
-            String name,
-            Optional<Long> pid,
-            String apiAddress,
-            boolean ready,
-            String reason,
-            Optional<Raft> raft,
-            SortedMap<String, LeaseStatus> leases) {
-        this(
-                name,
-                pid,
-                apiAddress,
-                ready,
-                reason,
-                raft,
-                leases,
-                raft.isPresent() ? State.UP : State.DOWN,
-                Optional.empty());
-    }
-
-    static ServerStatus unreachable(
-            String name, Optional<Long> pid, String apiAddress, State state, String reason) {
+        String secretsUnencrypted) {
+    /** Reads the response of {@link StatusRoutes}. */
+    static ServerStatus parse(Server server, JsonNode root) {
+        JsonNode raft = root.required("raft");
+        SortedMap<String, LeaseStatus> leases = new TreeMap<>();
+        root.required("leases")
+                .forEachEntry((name, lease) -> leases.put(name, LeaseStatus.parse(lease)));
         return new ServerStatus(
-                name,
-                pid,
-                apiAddress,
+                server.name(),
+                Optional.of(root.required("pid").asLong()),
+                server.api().toString(),
+                root.required("ready").asBoolean(),
+                root.path("reason").asString(""),
+                Optional.of(
+                        new Raft(
+                                raft.required("role").asString(),
+                                raft.required("term").asLong(),
+                                Duration.ofMillis(raft.path("lastContactMillis").asLong(0)),
+                                raft.required("appliedIndex").asLong(),
+                                raft.required("lag").asLong(),
+                                raft.required("revision").asLong(),
+                                raft.path("full").asBoolean(false))),
+                leases,
+                State.UP,
+                Optional.of(
+                        new Versions(
+                                root.path("version").asInt(0),
+                                root.path("clusterVersion").asInt(0))),
+                root.path("secretsUnencrypted").asString(""));
+    }
+
+    static ServerStatus unreachable(Server server, State state, String reason) {
+        return new ServerStatus(
+                server.name(),
+                server.pid(),
+                server.api().toString(),
                 false,
                 reason,
                 Optional.empty(),
                 new TreeMap<>(),
                 state,
-                Optional.empty());
+                Optional.empty(),
+                "");
     }
 
     /** What the request for a server's status proved. */
@@ -115,10 +94,7 @@ public record ServerStatus(
      * @param server the highest cluster version that the server supports
      * @param cluster the cluster version as the server knows it
      */
-    public record Versions(int server, int cluster) {
-        /** The first release reports none of this. */
-        static final Versions FIRST_RELEASE = new Versions(1, 1);
-    }
+    public record Versions(int server, int cluster) {}
 
     /**
      * @param role {@code leader}, {@code follower}, {@code candidate}, …
@@ -129,7 +105,6 @@ public record ServerStatus(
     public record Raft(
             String role,
             long term,
-            String leader,
             Duration lastContact,
             long appliedIndex,
             long lag,
@@ -145,6 +120,15 @@ public record ServerStatus(
      */
     public record LeaseStatus(
             String holder, boolean lapsed, String since, String renewed, int transitions) {
+        private static LeaseStatus parse(JsonNode lease) {
+            return new LeaseStatus(
+                    lease.path("holder").asString(""),
+                    lease.path("lapsed").asBoolean(false),
+                    lease.path("since").asString(""),
+                    lease.path("renewed").asString(""),
+                    lease.path("transitions").asInt(0));
+        }
+
         /** The server that leads, if one does. */
         public Optional<String> leader() {
             return Optional.of(holder).filter(name -> !name.isEmpty() && !lapsed);

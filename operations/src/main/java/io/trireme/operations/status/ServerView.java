@@ -1,6 +1,5 @@
 package io.trireme.operations.status;
 
-import io.trireme.store.ClusterVersion;
 import io.trireme.store.Members.Member;
 
 import java.time.Duration;
@@ -18,8 +17,7 @@ record ServerView(
         Contact contact,
         String failure,
         Optional<ServerReport> report,
-        Optional<Duration> age)
-        implements HealthFindings.Reporter {
+        Optional<Duration> age) {
     /** The result of the last poll. */
     enum Contact {
         NOT_POLLED,
@@ -30,19 +28,16 @@ record ServerView(
         SILENT
     }
 
-    @Override
-    public String name() {
+    String name() {
         return member.id();
     }
 
-    @Override
-    public boolean ready() {
+    boolean ready() {
         return isReachable() && notReady().isEmpty();
     }
 
-    @Override
-    public HealthFindings health() {
-        return currentDetails().flatMap(ServerReport.Details::health).orElse(HealthFindings.NONE);
+    HealthFindings health() {
+        return currentDetails().map(ServerReport.Details::health).orElse(HealthFindings.NONE);
     }
 
     /** The host of its peer address. */
@@ -63,10 +58,6 @@ record ServerView(
         return contact == Contact.REFUSED || contact == Contact.SILENT;
     }
 
-    boolean isFirstRelease() {
-        return report.filter(one -> one.version() < ClusterVersion.REPORTS.value()).isPresent();
-    }
-
     Optional<ServerReport.Raft> raft() {
         return report.map(ServerReport::raft);
     }
@@ -81,13 +72,13 @@ record ServerView(
         return details().filter(_ -> isReachable());
     }
 
-    /** Why it is not ready; empty if it is, or if it is too old to say. */
+    /** Why it is not ready; empty if it is. */
     String notReady() {
         if (!isReachable()) {
             return failure;
         }
         return details()
                 .map(ServerReport.Details::notReady)
-                .orElse(isFirstRelease() ? "" : "the server is starting or stopping");
+                .orElse("the server is starting or stopping");
     }
 }

@@ -1,5 +1,7 @@
 package io.trireme.operations.status;
 
+import static io.trireme.operations.status.ServerStatus.unreachable;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Throwables;
@@ -11,10 +13,7 @@ import io.trireme.config.admin.AdminClient;
 import io.trireme.config.admin.ErrorResponseException;
 import io.trireme.config.admin.ServerDiscovery;
 import io.trireme.config.admin.ServerDiscovery.Server;
-import io.trireme.operations.status.ServerStatus.LeaseStatus;
-import io.trireme.operations.status.ServerStatus.Raft;
 import io.trireme.operations.status.ServerStatus.State;
-import io.trireme.operations.status.ServerStatus.Versions;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -32,8 +31,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -121,18 +118,17 @@ public final class StatusReader implements AutoCloseable {
     }
 
     /** Like {@link #read()}, with the verdict of the best informed server that gives one. */
-    public ClusterStatus readWithAvailability() throws IOException, InterruptedException {
+    public ClusterStatus readWithVerdict() throws IOException, InterruptedException {
         ClusterStatus status = readCurrent();
-        Availability availability = Availability.NONE;
         for (ServerStatus server : status.bestInformedFirst()) {
             try {
-                availability = Availability.of(get(server, ClusterRoutes.CLUSTER, JsonNode.class));
-                break;
-            } catch (IOException | JacksonException e) {
-                availability = Availability.unknown(e.getMessage());
+                return new ClusterStatus(
+                        status.servers(), get(server, ClusterRoutes.CLUSTER, JsonNode.class), "");
+            } catch (IOException e) {
+                status = new ClusterStatus(status.servers(), status.cluster(), e.getMessage());
             }
         }
-        return new ClusterStatus(status.servers(), status.leaders(), availability);
+        return status;
     }
 
     private ServerStatus read(Server server) throws InterruptedException {
@@ -143,7 +139,7 @@ public final class StatusReader implements AutoCloseable {
             JsonNode answer = client.on(server.name()).get(StatusRoutes.STATUS, JsonNode.class);
             String name = answer.required("name").asString();
             return name.equals(server.name())
-                    ? parse(server, answer)
+                    ? ServerStatus.parse(server, answer)
                     : unreachable(
                             server,
                             State.UNKNOWN,
@@ -233,57 +229,6 @@ public final class StatusReader implements AutoCloseable {
 
     private static boolean hasCause(Throwable failure, Class<? extends Throwable> type) {
         return Throwables.getCausalChain(failure).stream().anyMatch(type::isInstance);
-    }
-
-    private static ServerStatus unreachable(Server server, State state, String reason) {
-        return ServerStatus.unreachable(
-                server.name(), server.pid(), server.api().toString(), state, reason);
-    }
-
-    private static Versions versions(JsonNode root) {
-        if (!root.has("version")) {
-            return Versions.FIRST_RELEASE;
-        }
-        return new Versions(
-                root.required("version").asInt(), root.required("clusterVersion").asInt());
-    }
-
-    private static ServerStatus parse(Server server, JsonNode root) {
-        var raft = root.required("raft");
-        SortedMap<String, LeaseStatus> leases = new TreeMap<>();
-        root.required("leases")
-                .forEachEntry((name, lease) ->
-                        leases.put(
-                                name,
-                                new LeaseStatus(
-                                        lease.path("holder").asString(""),
-                                        lease.path("lapsed").asBoolean(false),
-                                        lease.path("since").asString(""),
-                                        lease.path("renewed").asString(""),
-                                        lease.path("transitions").asInt(0))));
-        return new ServerStatus(
-                server.name(),
-                Optional.of(root.required("pid").asLong()),
-                server.api().toString(),
-                root.required("ready").asBoolean(),
-                root.path("reason").asString(""),
-                Optional.of(
-                        new Raft(
-                                raft.required("role").asString(),
-                                raft.required("term").asLong(),
-                                raft.path("leader").asString(""),
-                                Duration.ofMillis(raft.path("lastContactMillis").asLong(0)),
-                                raft.required("appliedIndex").asLong(),
-                                raft.required("lag").asLong(),
-                                raft.required("revision").asLong(),
-                                raft.path("full").asBoolean(false))),
-                leases,
-                State.UP,
-                Optional.of(versions(root)),
-                root.path("secretsUnencrypted").asString(""),
-                root.has("health")
-                        ? ReportExchange.fromTree(root.get("health"), HealthFindings.class)
-                        : HealthFindings.NONE);
     }
 
     @Override

@@ -6,8 +6,12 @@ import io.trireme.config.report.Problem.Severity;
 import io.trireme.config.report.ServerReports;
 import io.trireme.config.wait.Wait;
 import io.trireme.operations.status.ClusterVerdict.Health;
+import io.trireme.operations.status.ServerStatus.Raft;
 import io.trireme.operations.status.ServerStatus.State;
+import io.trireme.operations.status.ServerStatus.Versions;
 
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
@@ -16,9 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -40,33 +42,30 @@ public final class StatusSummary {
 
     public static StatusSummary of(ClusterStatus status) {
         ClusterVerdict verdict =
-                status.availability().verdict().orElseGet(() -> withoutVerdict(status));
-        Set<String> known =
-                status.availability().facts().stream()
-                        .flatMap(facts -> facts.servers().stream())
-                        .filter(server -> !server.isReady())
-                        .map(ClusterFacts.Server::name)
-                        .collect(Collectors.toSet());
+                status.cluster().isMissingNode()
+                        ? withoutVerdict(status)
+                        : ClusterVerdict.read(status.cluster());
+        // The verdict already names each server that it knows not to be ready.
         Stream<Problem> silent =
                 status.servers().stream()
+                        .filter(server -> server.state() != State.UP)
                         .filter(server ->
-                                server.state() != State.UP && !known.contains(server.name()))
+                                status.member(server.name()).path("ready").asBoolean(true))
                         .map(StatusSummary::noResponse);
         return new StatusSummary(status, verdict)
                 .withProblems(Stream.concat(verdict.problems().stream(), silent));
     }
 
     private static ClusterVerdict withoutVerdict(ClusterStatus status) {
-        if (status.count(State.UP) > 0) {
-            String message =
-                    "the cluster's status cannot be read: " + status.availability().failure();
+        if (status.has(State.UP)) {
+            String message = "the cluster's status cannot be read: " + status.failure();
             return new ClusterVerdict(
                     Health.UNKNOWN,
                     "no server has reported on the whole cluster",
                     Optional.empty(),
                     List.of(Problem.warning("status-unavailable", message, RETRY)));
         }
-        if (status.count(State.UNKNOWN) > 0) {
+        if (status.has(State.UNKNOWN)) {
             return new ClusterVerdict(
                     Health.UNKNOWN,
                     "no server responds",
@@ -96,15 +95,9 @@ public final class StatusSummary {
      */
     public static StatusSummary afterStart(StatusReader reader)
             throws IOException, InterruptedException {
-        var _ =
-                Wait.upTo(START_WAIT)
-                        .poll(
-                                reader::readWithAvailability,
-                                status ->
-                                        !status.availability().isFirstBackupPending()
-                                                && !status.availability().hasStartingServer());
+        var _ = Wait.upTo(START_WAIT).poll(reader::readWithVerdict, status -> !status.isStarting());
         return Wait.upTo(REPORT_WAIT)
-                .poll(() -> of(reader.readWithAvailability()), StatusSummary::isHealthy);
+                .poll(() -> of(reader.readWithVerdict()), StatusSummary::isHealthy);
     }
 
     public ClusterStatus status() {
@@ -173,7 +166,7 @@ public final class StatusSummary {
                         one.command().equals(NodeCounts.RESTART_AGENT) ? one.withCommand("") : one)
                         .problemText()
                 + summary()
-                + status.availability().next().map(needs -> "\n" + needs).orElse("");
+                + status.nextLevel().map(needs -> "\n" + needs).orElse("");
     }
 
     /** The document of {@code status -o json}. */
@@ -185,7 +178,70 @@ public final class StatusSummary {
                         .put("healthy", isHealthy())
                         .put("summary", summary());
         verdict.putProblemsInto(root);
-        return root.setAll(status.toJson(now, nodes));
+        ArrayNode servers = root.putArray("servers");
+        status.servers().forEach(server -> putServer(servers.addObject(), server));
+        ObjectNode leaders = root.putObject("leaders");
+        status.leaders()
+                .forEach((name, lease) ->
+                        leaders.putObject(name)
+                                .put("holder", lease.holder())
+                                .put("lapsed", lease.lapsed())
+                                .put(
+                                        "stalled",
+                                        ClusterStatus.text(
+                                                        status.entry("leaders", "role", name)
+                                                                .path("stalled"))
+                                                .orElse(null))
+                                .put("since", lease.since())
+                                .put("transitions", lease.transitions()));
+        root.put("quorum", status.hasQuorum())
+                .put("quorumKnown", status.hasQuorum() || !status.has(State.UNKNOWN))
+                .put("clusterVersion", status.versions().map(Versions::cluster).orElse(null))
+                .set("failuresTolerated", status.cluster().path("quorum").get("failuresTolerated"))
+                .put("level", verdict.level().orElse(null))
+                .put("nextLevelNeeds", status.nextLevel().orElse(null));
+        status.offSite().ifPresent(copy -> root.set("offSite", copy));
+        if (status.cluster().hasNonNull("operation")) {
+            root.set("operation", status.cluster().get("operation"));
+        }
+        status.secretsUnencrypted().ifPresent(reason -> root.put("secretsUnencrypted", reason));
+        root.put("asOf", status.asOf(now).map(Instant::toString).orElse(null));
+        for (var node : nodes) {
+            root.withArrayProperty("nodes")
+                    .addObject()
+                    .put("name", node.name())
+                    .put("address", node.address())
+                    .put("initPid", node.init().orElse(null))
+                    .put("containerdPid", node.containerd().orElse(null))
+                    .put("agentPid", node.agent().orElse(null));
+        }
+        return root;
+    }
+
+    private void putServer(ObjectNode into, ServerStatus server) {
+        JsonNode member = status.member(server.name());
+        Optional<String> cause =
+                ClusterStatus.text(member.path("unhealthy"))
+                        .filter(text ->
+                                server.state() != State.DOWN || HealthFindings.explainsExit(text));
+        into.put("name", server.name())
+                .put("pid", server.pid().orElse(null))
+                .put("apiAddress", server.apiAddress())
+                .put("ready", server.ready())
+                .put("unhealthy", cause.orElse(null))
+                .put("loading", member.path("loading").asBoolean(false))
+                .put("state", server.state().label())
+                .put("version", server.versions().map(Versions::server).orElse(null));
+        if (!server.reason().isEmpty()) {
+            into.put("reason", server.reason());
+        }
+        Optional<Raft> raft = server.raft();
+        into.put("raftRole", raft.map(Raft::role).orElse(null))
+                .put("term", raft.map(Raft::term).orElse(null))
+                .put("appliedIndex", raft.map(Raft::appliedIndex).orElse(null))
+                .put("lag", raft.map(Raft::lag).orElse(null))
+                .put("revision", raft.map(Raft::revision).orElse(null));
+        raft.ifPresent(one -> into.put("full", one.full()));
     }
 
     /** The runbook for each kind of problem, in the manual of the installation at {@code home}. */

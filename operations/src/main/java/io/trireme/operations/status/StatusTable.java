@@ -3,6 +3,8 @@ package io.trireme.operations.status;
 import io.trireme.api.text.TerminalText;
 import io.trireme.operations.status.ServerStatus.LeaseStatus;
 
+import tools.jackson.databind.JsonNode;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +51,12 @@ public final class StatusTable {
                             raft.map(ServerStatus.Raft::role).orElse(server.state().label()),
                             raft.map(one -> String.valueOf(one.term())).orElse("-"),
                             raft.map(one -> String.valueOf(one.appliedIndex())).orElse("-"),
-                            raft.map(one -> String.valueOf(lag(server, one, status))).orElse("-"),
+                            raft.map(one ->
+                                            String.valueOf(
+                                                    status.member(server.name())
+                                                            .path("lag")
+                                                            .asLong(one.lag())))
+                                    .orElse("-"),
                             server.versions()
                                     .map(one -> String.valueOf(one.server()))
                                     .orElse("-")));
@@ -99,26 +106,31 @@ public final class StatusTable {
     /** What the table alone would not say. */
     private static List<String> notes(ClusterStatus status) {
         var notes = new ArrayList<String>();
-        status.clusterVersion().ifPresent(version -> notes.add(versionNote(status, version)));
+        status.versions().ifPresent(newest -> notes.add(versionNote(status, newest)));
         status.secretsUnencrypted()
-                .filter(_ -> !status.availability().reports("secrets-unencrypted"))
+                .filter(_ -> !status.reports("secrets-unencrypted"))
                 .ifPresent(reason -> notes.add("Secrets are not encrypted at rest: " + reason));
         status.servers().stream()
-                .filter(server -> server.ready() && server.health().loading())
+                .filter(server ->
+                        server.ready()
+                                && status.member(server.name()).path("loading").asBoolean(false))
                 .forEach(server -> notes.add(StopAdvice.loading(server.name())));
-        notes.addAll(status.availability().notes());
+        status.offSite().ifPresent(copy -> notes.add("newest off-site change: " + age(copy)));
+        if (status.cluster().at("/operation/active").asBoolean(false)) {
+            notes.add(
+                    "operation in progress: "
+                            + status.cluster().at("/operation/text").asString(""));
+        }
+        status.nextLevel().ifPresent(notes::add);
+        ClusterStatus.text(status.cluster().at("/level/note")).ifPresent(notes::add);
         return notes;
     }
 
-    /** A stalled or cut-off server does not learn how far the others are. */
-    private static long lag(ServerStatus server, ServerStatus.Raft own, ClusterStatus status) {
-        if (server.ready() && status.findCause(server).isEmpty()) {
-            return own.lag();
+    private static String age(JsonNode copy) {
+        if (copy.path("ageSeconds").isNumber()) {
+            return Math.round(copy.path("ageSeconds").asDouble()) + " s ago";
         }
-        return status.servers().stream()
-                .flatMap(other -> other.raft().stream())
-                .mapToLong(other -> other.appliedIndex() - own.appliedIndex())
-                .reduce(own.lag(), Math::max);
+        return copy.hasNonNull("last") ? "unknown" : "none";
     }
 
     private static String readiness(ServerStatus server, ClusterStatus status) {
@@ -128,16 +140,16 @@ public final class StatusTable {
         if (!server.ready()) {
             return "no";
         }
-        return status.findCause(server).isPresent() ? "unhealthy" : "yes";
+        return status.member(server.name()).hasNonNull("unhealthy") ? "unhealthy" : "yes";
     }
 
-    private static String versionNote(ClusterStatus status, int version) {
-        String note = "cluster version " + version;
-        List<String> older = status.olderThanNewest();
+    private static String versionNote(ClusterStatus status, ServerStatus.Versions newest) {
+        String note = "cluster version " + newest.cluster();
+        List<String> older = status.olderThan(newest.server());
         if (!older.isEmpty()) {
             return note + "; still to upgrade: " + String.join(", ", older);
         }
-        return status.newestServerVersion().orElse(version) > version
+        return newest.server() > newest.cluster()
                 ? note + "; servers can be rolled back until it is raised (trireme upgrade finish)"
                 : note;
     }

@@ -93,9 +93,7 @@ public record PackageInfo(PackageFormat format, String sha256, long bytes, Build
     }
 
     private static ConfigException unknown(Path path) {
-        return new ConfigException(
-                path
-                        + " holds no build of Trireme, or one before 0.3.0, which cannot run this cluster");
+        return new ConfigException(path + " holds no build of Trireme that can run this cluster");
     }
 
     public static String sha256(Path file) throws IOException {

@@ -1,16 +1,12 @@
 package io.trireme.operations.upgrade;
 
-import io.trireme.client.ApiClientException;
-import io.trireme.client.ApiUnreachableException;
 import io.trireme.config.ServerConfig;
-import io.trireme.config.admin.AdminClient;
 import io.trireme.config.admin.Endpoint;
 import io.trireme.config.wait.Wait;
 import io.trireme.operations.Action;
 import io.trireme.operations.Attempt;
 import io.trireme.operations.TaskFailedException;
 import io.trireme.operations.check.ClusterCheck;
-import io.trireme.operations.check.FailoverCheck;
 import io.trireme.protection.backup.ScheduledBackups;
 import io.trireme.store.LeadershipOutcome;
 import io.trireme.store.Store;
@@ -38,9 +34,6 @@ final class ServerActions {
 
     /** The last operation for which this server gave up the leadership. For the tasks' thread. */
     private String transferredFor = "";
-
-    /** The last operation in which this server looked for stranded pods. For the tasks' thread. */
-    private String warnedFor = "";
 
     ServerActions(ServerConfig config, Store store, ScheduledBackups backups) {
         this.config = config;
@@ -102,7 +95,6 @@ final class ServerActions {
 
     /** A node that has just restarted its agent gets a second try. */
     private void check(Attempt attempt) throws IOException, InterruptedException {
-        warnOfStrandedPods(attempt);
         String node = attempt.machine();
 
         Optional<String> failure = findCheckFailure(node);
@@ -112,31 +104,6 @@ final class ServerActions {
         }
         if (failure.isPresent()) {
             throw new TaskFailedException(failure.get());
-        }
-    }
-
-    /**
-     * The command of 0.3.0 does not know this build's rules, but it prints a step's remark while an
-     * abort is still possible.
-     */
-    private void warnOfStrandedPods(Attempt attempt) throws IOException, InterruptedException {
-        if (warnedFor.equals(attempt.claim().operation())) {
-            return;
-        }
-        try (var client =
-                new AdminClient(
-                        Endpoint.asAdmin(config.ownApi(), config.pkiDir()), AdminClient.TIMEOUT)) {
-            List<String> pods =
-                    new FailoverCheck(client.api())
-                            .strandedPods().stream().map(one -> one.pod().toString()).toList();
-            if (!pods.isEmpty()) {
-                attempt.report(
-                        "warning: this release does not move these fenced pods off a lost node (see `trireme explain node`): "
-                                + String.join(", ", pods));
-            }
-            warnedFor = attempt.claim().operation();
-        } catch (ApiClientException | ApiUnreachableException e) {
-            attempt.report("warning: cannot check the fenced pods: " + e.getMessage());
         }
     }
 

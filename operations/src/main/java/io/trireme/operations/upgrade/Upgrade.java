@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * The operator's request. It is a parameter of the operation, and is stored for the workers that
  * were off.
  *
- * @param others the same build for other architectures or in other formats; 0.3.0 ignores them
+ * @param others the same build for other architectures or in other formats
  * @param rollbackSeconds for how long an upgraded server may fail to commit before it goes back
  * @param check whether each machine must pass {@code trireme check}
  */

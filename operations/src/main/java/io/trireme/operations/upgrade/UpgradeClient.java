@@ -6,8 +6,6 @@ import io.trireme.config.admin.AdminClient;
 import io.trireme.config.admin.ClientErrorException;
 import io.trireme.config.wait.Wait;
 
-import tools.jackson.databind.JsonNode;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +16,6 @@ import java.util.TreeMap;
 
 /** Calls {@link UpgradeRoutes} with a client, which it closes. For one thread. */
 public final class UpgradeClient implements AutoCloseable {
-    /** A server of 0.3.0 hashes the whole package before it responds to the last part. */
     private static final Duration PART_LIMIT = Duration.ofMinutes(2);
 
     private final AdminClient json;
@@ -29,10 +26,6 @@ public final class UpgradeClient implements AutoCloseable {
 
     public MachineFacts facts() throws IOException, InterruptedException {
         return json.get(UpgradeRoutes.MACHINE, MachineFacts.class);
-    }
-
-    public boolean takesSeveralPackages() throws IOException, InterruptedException {
-        return json.get(UpgradeRoutes.MACHINE, JsonNode.class).has(UpgradeRoutes.SEVERAL_PACKAGES);
     }
 
     /**

@@ -9,6 +9,7 @@ import io.trireme.operations.Restarts;
 import io.trireme.operations.Step;
 import io.trireme.operations.Task;
 import io.trireme.operations.Task.Place;
+import io.trireme.operations.status.UpgradeCheck;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -99,7 +100,6 @@ record UpgradePlan(Upgrade upgrade, Map<String, MachineFacts> facts) {
                 List.of());
     }
 
-    /** With one package, the plan must have the digest that a server of 0.3.0 computes. */
     private String digestNote(PackageInfo info) {
         return "The package's SHA-256 is %s%s."
                 .formatted(
@@ -108,6 +108,11 @@ record UpgradePlan(Upgrade upgrade, Map<String, MachineFacts> facts) {
 
     private void requireSupported(int clusterVersion) {
         Build build = build();
+        if (UpgradeCheck.isTooOld(build.release())) {
+            throw new RejectedException(
+                    "%s cannot run beside these servers; the oldest release that can is %s"
+                            .formatted(build.release(), UpgradeCheck.OLDEST_PEER));
+        }
         if (build.newestVersion() < clusterVersion) {
             throw new RejectedException(
                     "%s supports cluster versions up to %d, and the cluster has version %d; only restoring a backup leads back to it"
@@ -135,7 +140,7 @@ record UpgradePlan(Upgrade upgrade, Map<String, MachineFacts> facts) {
                 group =
                         known.isPresent()
                                 ? "Opted out, to be upgraded by hand"
-                                : "With an agent before 0.3.0 or of another kind, to be upgraded by hand";
+                                : "With an agent of another kind, to be upgraded by hand";
             } else {
                 known.get()
                         .findMismatch(upgrade.packages(), machine.server())

@@ -36,8 +36,10 @@ record UpgradeRoutes(
     static final String DOWNLOAD = "/trireme/v1/operations/tasks/package";
     static final String PROBE = "/trireme/v1/operations/tasks/probe";
 
-    /** A field beside the facts. A server without it keeps only the last package that it got. */
-    static final String SEVERAL_PACKAGES = "severalPackages";
+    /**
+     * A field beside the facts, without which the command of 0.4.0 gives a server only one package.
+     */
+    private static final String SEVERAL_PACKAGES = "severalPackages";
 
     private static final String FINISH = "/trireme/v1/upgrade";
     private static final Bytes PROBE_KEY = Bytes.utf8("/trireme/upgrade/probe");

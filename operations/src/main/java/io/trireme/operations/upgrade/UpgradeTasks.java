@@ -18,7 +18,7 @@ public final class UpgradeTasks {
     public static final String FORMAT = "format";
     public static final String ROLLBACK_SECONDS = "rollback-seconds";
 
-    /** If present, the task only starts the work. A runner of 0.3.0 ignores it, and does it all. */
+    /** If present, the task only starts the work. */
     public static final String BACKGROUND = "background";
 
     // In a server.

@@ -104,11 +104,9 @@ final class AddonStoreTest {
     }
 
     @Test
-    void changesWaitForTheClusterVersionAndTheIngressForAPool() {
-        Store older = at(ClusterVersion.ENCRYPTION);
+    void ingressNeedsAPool() {
         var change = Change.enable("ingress", Map.of("address", "192.0.2.7"));
 
-        assertTrue(rejection(older, change).contains("trireme upgrade finish"));
         assertTrue(
                 rejection(keys, change)
                         .contains("config set load-balancer-pool=192.0.2.7-192.0.2.7"));
@@ -129,12 +127,12 @@ final class AddonStoreTest {
         assertTrue(store.submit("a", Revision.ZERO, SPEC, ""));
         String packed = new Bundle("a", List.of()).pack();
         var release = Change.add("a", "", packed, false).with(Change.HELM_NAMESPACE, "a");
-        var addons = addons(at(ClusterVersion.OPERATIONS));
+        var addons = addons(at(new ClusterVersion(3)));
         var submission = new Change.Submission(release, "1", UUID.randomUUID().toString());
 
         assertThrows(RejectedException.class, () -> addons.submit(submission, "admin"));
         assertEquals(Map.of("a", SPEC), store.localSpecs());
-        assertTrue(rejection(at(ClusterVersion.OPERATIONS), release).contains("upgrade finish"));
+        assertTrue(rejection(at(new ClusterVersion(3)), release).contains("upgrade finish"));
 
         addons(at(ClusterVersion.HELM_HANDOVER)).submit(submission, "admin");
         assertTrue(store.localSpecs().get("a").isRelease());

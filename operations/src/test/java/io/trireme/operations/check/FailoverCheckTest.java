@@ -13,7 +13,6 @@ import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.api.model.storage.CSIDriver;
 import io.trireme.api.codec.YamlTrees;
 import io.trireme.client.ApiClient;
-import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.client.testing.FakeApiServer;
 
@@ -21,12 +20,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import java.time.InstantSource;
-import java.util.List;
+import java.util.Optional;
 
-/** A fenced pod with a CSI volume, as an agent of 0.3.0 declares it. */
+/** A fenced pod with a CSI volume, whose node declares no guard for it. */
 final class FailoverCheckTest {
     private final FakeApiServer server = new FakeApiServer(InstantSource.system());
     private final FailoverCheck check = new FailoverCheck(new ApiClient(server));
+
+    private Pod pod;
 
     private <T extends HasMetadata> T add(Class<T> type, String yaml) {
         return server.add(
@@ -35,7 +36,7 @@ final class FailoverCheckTest {
 
     @BeforeEach
     void addDatabase() {
-        Pod pod =
+        pod =
                 add(
                         Pod.class,
                         "{metadata: {namespace: shop, name: db-0, annotations: {trireme.io/failover: fenced}, ownerReferences: [{kind: StatefulSet, name: db, controller: true}]}, spec: {nodeName: a, volumes: [{name: v, persistentVolumeClaim: {claimName: data}}]}}");
@@ -52,30 +53,18 @@ final class FailoverCheckTest {
     }
 
     @Test
-    void podWithoutAProofIsNamedWithTheRemedy() throws InterruptedException {
-        String warnings = String.join("\n", check.upgradeWarnings());
+    void podWithoutAProofHasAnObstacleWithTheRemedy() throws InterruptedException {
+        String obstacle = check.findObstacle(pod).orElseThrow();
 
-        assertTrue(
-                warnings.matches(
-                        "the fenced pod shop/db-0 will not move if a is lost: .*node-fence=watchdog.*"),
-                warnings);
+        assertTrue(obstacle.contains("node-fence=watchdog"), obstacle);
     }
 
     @Test
-    void podOfARevokingDriverIsNotNamed() throws InterruptedException {
+    void podOfARevokingDriverHasNoObstacle() throws InterruptedException {
         add(
                 CSIDriver.class,
                 "{metadata: {name: rbd, annotations: {trireme.io/detach-revokes-access: 'true'}}, spec: {}}");
 
-        assertEquals(List.of(), check.upgradeWarnings());
-    }
-
-    @Test
-    void failedReadIsAWarning() throws InterruptedException {
-        server.intercept(_ -> {
-            throw ApiUnreachableException.withoutEffect("connection refused", null);
-        });
-
-        assertTrue(check.upgradeWarnings().getFirst().startsWith("cannot find out"));
+        assertEquals(Optional.empty(), check.findObstacle(pod));
     }
 }

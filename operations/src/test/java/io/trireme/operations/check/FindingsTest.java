@@ -27,7 +27,6 @@ final class FindingsTest {
                     START      | failed to get sandbox image "example.test/pause:3": failed to pull | sandbox_image
                     START      | ErrImagePull: cannot build localhost/trireme/busybox:1: no busybox | busybox-static
                     START      | containerd does not have its sandbox image localhost/trireme/pause:1 | busybox-static
-                            START      | ErrImagePull: failed to resolve reference                          | upgrade
                     START      | failed to find plugin "bridge" in path [/opt/cni/bin]              | bin_dir
                     START      | the pod did not start within 30 s                                  | --timeout
                     START      | OutOfpods: Pod was rejected                                        | pod limit

@@ -341,33 +341,6 @@ final class ClusterSettingsTest {
         assertEquals("t,u,1\n", Files.readString(load().config().tokenFile().orElseThrow()));
     }
 
-    @ParameterizedTest
-    @CsvSource({"8192, false", "9000, true"})
-    void configuredDefaultOfAnOlderReleaseIsComparedByItsText(int configured, boolean differs) {
-        String key = "api-connections-max";
-        var own = load("--" + key + "=" + configured).values();
-        var old = new TreeMap<>(own);
-        old.put(key, own.get(key).with("8192", ""));
-        var reports = new TreeMap<String, Optional<SettingsReport>>();
-        reports.put("new", Optional.of(new SettingsReport(own, "")));
-        reports.put("old", Optional.of(new SettingsReport(old, "")));
-
-        assertEquals(differs, new SettingsView(own, reports).document().differing().contains(key));
-    }
-
-    @Test
-    void configuredArchiveLimitDiffersFromTheDefaultOfAnOlderRelease() {
-        String key = "archive-max-bytes";
-        var own = load("--quota-backend-bytes=4GiB", "--" + key + "=8GiB").values();
-        var old = new TreeMap<>(own);
-        old.put(key, load().values().get(key));
-        var reports = new TreeMap<String, Optional<SettingsReport>>();
-        reports.put("new", Optional.of(new SettingsReport(own, "")));
-        reports.put("old", Optional.of(new SettingsReport(old, "")));
-
-        assertTrue(new SettingsView(own, reports).document().differing().contains(key));
-    }
-
     @Test
     void serversDifferByMeaningAndOldOnesAreNotCompared() {
         var reports = new TreeMap<String, Optional<SettingsReport>>();

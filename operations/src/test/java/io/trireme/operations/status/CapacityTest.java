@@ -68,7 +68,7 @@ final class CapacityTest {
     }
 
     @Test
-    void olderServerAndAbsentLimitGiveNoWarning() {
+    void startingServerAndAbsentLimitGiveNoWarning() {
         reports.put("a", ServerReports.JSON.createObjectNode());
         report(5, 0, "b");
 

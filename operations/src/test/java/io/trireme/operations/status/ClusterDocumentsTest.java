@@ -10,7 +10,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.codec.Json;
 import io.trireme.config.report.Problem;
-import io.trireme.operations.status.ServerReport.Backups;
 import io.trireme.operations.status.ServerView.Contact;
 
 import org.junit.jupiter.api.Test;
@@ -129,24 +128,6 @@ final class ClusterDocumentsTest {
     }
 
     @Test
-    void firstReleaseShowsWhatIsKnownOfIt() {
-        cluster.server("s3").version = 1;
-
-        assertEquals(
-                "true follower 1000 1 0.1.0 null null",
-                served.servers(
-                                "reachable",
-                                "role",
-                                "index",
-                                "version",
-                                "release",
-                                "ready",
-                                "certificatesExpire")
-                        .get(2));
-        assertEquals("true 0.08 3 1", served.quorum());
-    }
-
-    @Test
     void stopAdviceNamesWhatWouldMove() {
         cluster.leaseRole = "controller-manager";
         cluster.lease("s2", -30);
@@ -170,7 +151,7 @@ final class ClusterDocumentsTest {
 
     @Test
     void unhealthyServerIsNamedAndLowersToleranceAndLevel() {
-        cluster.server("s1").backups = new Backups(true, false, Optional.of(TestView.START));
+        cluster.server("s1").backups = TestView.backups(true, false, Optional.of(TestView.START));
         finds("s2", Map.of("s3", "its disk is slow"));
 
         assertEquals(
@@ -198,12 +179,12 @@ final class ClusterDocumentsTest {
     }
 
     private void finds(String server, Map<String, String> unhealthy) {
-        cluster.server(server).health = Optional.of(new HealthFindings(unhealthy, false, Map.of()));
+        cluster.server(server).health = new HealthFindings(unhealthy, false, Map.of());
     }
 
     @Test
     void noOtherServerMayStopWhileInformersLoad() {
-        cluster.server("s3").health = Optional.of(new HealthFindings(Map.of(), true, Map.of()));
+        cluster.server("s3").health = new HealthFindings(Map.of(), true, Map.of());
 
         assertEquals(List.of("false", "false", "true"), served.servers("safeToStop"));
         assertEquals(
@@ -264,7 +245,7 @@ final class ClusterDocumentsTest {
     @Test
     void documentsAreAsDescribed() throws IOException {
         cluster.lease("s2", -30);
-        cluster.server("s3").version = 1;
+        cluster.server("s3").starting = true;
         cluster.server("s4").contact = Contact.NOT_POLLED;
         cluster.server("s4").reported = false;
         served.usedBytes = 85;

@@ -5,7 +5,6 @@ import static io.trireme.operations.status.TestDocument.fields;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.operations.status.ServerReport.Backups;
 import io.trireme.operations.status.ServerView.Contact;
 import io.trireme.store.StoreException;
 import io.trireme.store.health.Symptom;
@@ -49,7 +48,7 @@ final class ClusterVerdictTest {
     }
 
     private void finds(String server, HealthFindings findings) {
-        cluster.server(server).health = Optional.of(findings);
+        cluster.server(server).health = findings;
     }
 
     @Test
@@ -131,7 +130,7 @@ final class ClusterVerdictTest {
 
     @Test
     void failedBackupIsNotHealthy() {
-        cluster.server("s3").backups = new Backups(true, true, Optional.empty());
+        cluster.server("s3").backups = TestView.backups(true, true, Optional.empty());
 
         assertVerdict("degraded", "backup-failed");
     }

@@ -18,6 +18,8 @@ import io.trireme.protection.archive.ArchiveStatusSource;
 
 import org.junit.jupiter.api.Test;
 
+import tools.jackson.databind.JsonNode;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +30,7 @@ final class ClusterWarningsTest {
 
     @Test
     void scheduleWithoutABackupIsLevelZero() {
-        cluster.server("s1").backups = new Backups(true, false, Optional.empty());
+        cluster.server("s1").backups = TestView.backups(true, false, Optional.empty());
 
         assertTrue(served.json().at("/backup/scheduled").asBoolean());
         assertEquals(0, served.json().at("/level/reached").asInt());
@@ -37,8 +39,8 @@ final class ClusterWarningsTest {
     @Test
     void newestBackupIsReported() {
         cluster.server("s1").backups =
-                new Backups(true, false, Optional.of(TestView.START.minusSeconds(60)));
-        cluster.server("s3").backups = new Backups(true, false, Optional.of(TestView.START));
+                TestView.backups(true, false, Optional.of(TestView.START.minusSeconds(60)));
+        cluster.server("s3").backups = TestView.backups(true, false, Optional.of(TestView.START));
 
         assertEquals(
                 "true 2026-12-01T10:00:30Z s3",
@@ -53,9 +55,13 @@ final class ClusterWarningsTest {
     void warningsNameTheServerAndTheRemedy() {
         cluster.servers
                 .values()
-                .forEach(server -> server.backups = new Backups(false, false, Optional.empty()));
+                .forEach(server ->
+                        server.backups = TestView.backups(false, false, Optional.empty()));
         cluster.server("s2").certificates =
-                new Certificates(Optional.of(TestView.START.plus(Duration.ofDays(12))), false);
+                new Certificates(
+                        Optional.of(TestView.START.plus(Duration.ofDays(12))),
+                        false,
+                        Optional.empty());
         served.usedBytes = 85;
 
         assertEquals(
@@ -79,30 +85,19 @@ final class ClusterWarningsTest {
 
     @Test
     void statusCommandShowsFailuresLevelAndWarnings() {
-        cluster.server("s1").backups = new Backups(true, false, Optional.of(TestView.START));
-        cluster.server("s3").backups = new Backups(true, true, Optional.empty());
+        cluster.server("s1").backups = TestView.backups(true, false, Optional.of(TestView.START));
+        cluster.server("s3").backups = TestView.backups(true, true, Optional.empty());
         ClusterStatus status = served.status();
+        JsonNode json = StatusSummary.of(status).toJson(TestView.START, List.of());
 
         assertEquals(
-                List.of("Level 5 needs two ready nodes that run containers, and has 1."),
-                status.availability().notes());
+                "1 4 Level 5 needs two ready nodes that run containers, and has 1.",
+                fields(json, "failuresTolerated", "level", "nextLevelNeeds"));
+        assertTrue(
+                StatusTable.details(status, TestView.START).endsWith("containers, and has 1.\n"));
         assertEquals(
-                List.of(
-                        Problem.error(
-                                        "backup-failed",
-                                        "the last backup of s3 failed",
-                                        Problem.SERVER_LOG)
-                                .on("s3")),
-                status.availability().verdict().orElseThrow().problems());
-        assertEquals(
-                "1 4",
-                fields(
-                        Json.parse(
-                                status.toJson(TestView.START, List.of())
-                                        .toPrettyString()
-                                        .getBytes(UTF_8)),
-                        "failuresTolerated",
-                        "level"));
+                List.of("the last backup of s3 failed " + Problem.SERVER_LOG + " s3"),
+                TestDocument.rows(json.path("problems"), "message", "command", "machine"));
     }
 
     @Test
@@ -133,9 +128,9 @@ final class ClusterWarningsTest {
     void offSiteAgeIsTheUploadersAndItsProblemIsAWarning() {
         upload("s1", 90, "AccessDenied");
 
-        List<String> notes = Availability.of(served.json()).notes();
+        String text = StatusTable.details(served.status(), TestView.START);
 
-        assertTrue(notes.contains("newest off-site change: 90 s ago"), notes::toString);
+        assertTrue(text.contains("\nnewest off-site change: 90 s ago\n"), text);
         assertEquals(
                 List.of(
                         "the off-site upload of s1 is failing: AccessDenied; run `trireme backup status`"),
@@ -180,8 +175,8 @@ final class ClusterWarningsTest {
     @Test
     void noFeatureJudgesAnUnreachableServerByItsLastReport() {
         TestView.Server lost = cluster.server("s3");
-        lost.backups = new Backups(true, true, Optional.of(TestView.START.plusSeconds(1)));
-        lost.certificates = new Certificates(Optional.of(TestView.START), true);
+        lost.backups = TestView.backups(true, true, Optional.of(TestView.START.plusSeconds(1)));
+        lost.certificates = new Certificates(Optional.of(TestView.START), true, Optional.empty());
         lost.lastRepair = Optional.of(TestView.START);
         assertEquals(List.of("certificate-expired", "backup-failed", "self-repair"), served.ids());
 

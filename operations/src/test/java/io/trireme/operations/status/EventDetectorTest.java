@@ -57,17 +57,15 @@ final class EventDetectorTest {
     }
 
     @Test
-    void othersRecordAWinnerOnlyIfItIsOfTheFirstRelease() {
+    void othersRecordOnlyAWinnerThatIsNoServer() {
         cluster.elect("s3");
         cluster.lease("", 1);
         cluster.lease("s3", 2);
         assertEquals(List.of(), events());
 
-        cluster.server("s2").version = 1;
-        cluster.elect("s2");
         cluster.lease("", 3);
-        cluster.lease("s2", 4);
-        assertEquals(List.of("election unknown s3>s2", "takeover lease-released s3>s2"), events());
+        cluster.lease("external", 4);
+        assertEquals(List.of("takeover lease-released s3>external"), events());
     }
 
     @ParameterizedTest

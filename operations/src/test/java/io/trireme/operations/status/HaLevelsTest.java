@@ -22,19 +22,18 @@ final class HaLevelsTest {
             textBlock =
                     """
                     # flags | voters | tolerated | servers | schedulers | nodes | level | the next needs
-                    ur      | 1 | 0 | 1 | 1 | 0 | 0 | scheduled backups
-                    fur     | 3 | 1 | 3 | 3 | 3 | 0 | scheduled backups
-                    bur     | 1 | 0 | 1 | 1 | 0 | 1 | three voting store members, and has 1
-                    bfur    | 2 | 0 | 3 | 3 | 3 | 1 | three voting store members, and has 2
-                    bfur    | 3 | 0 | 2 | 2 | 3 | 1 | one healthy store member more
-                    bfur    | 5 | 0 | 3 | 3 | 3 | 1 | one healthy store member more
-                    bfur    | 3 | 1 | 2 | 2 | 3 | 2 | three ready API servers, and has 2
-                    bfur    | 3 | 1 | 3 | 1 | 3 | 3 | two ready servers that run
-                    bfur    | 3 | 1 | 3 | 3 | 1 | 4 | two ready nodes that run containers, and has 1
-                    bur     | 5 | 1 | 4 | 4 | 2 | 4 | node-failover: fast
-                    bfr     | 3 | 1 | 3 | 3 | 2 | 5 | every server upgraded
-                    bfu     | 3 | 1 | 3 | 3 | 2 | 5 | the CA keys
-                    bfur    | 3 | 1 | 3 | 2 | 2 | 6 |
+                    r       | 1 | 0 | 1 | 1 | 0 | 0 | scheduled backups
+                    fr      | 3 | 1 | 3 | 3 | 3 | 0 | scheduled backups
+                    br      | 1 | 0 | 1 | 1 | 0 | 1 | three voting store members, and has 1
+                    bfr     | 2 | 0 | 3 | 3 | 3 | 1 | three voting store members, and has 2
+                    bfr     | 3 | 0 | 2 | 2 | 3 | 1 | one healthy store member more
+                    bfr     | 5 | 0 | 3 | 3 | 3 | 1 | one healthy store member more
+                    bfr     | 3 | 1 | 2 | 2 | 3 | 2 | three ready API servers, and has 2
+                    bfr     | 3 | 1 | 3 | 1 | 3 | 3 | two ready servers that run
+                    bfr     | 3 | 1 | 3 | 3 | 1 | 4 | two ready nodes that run containers, and has 1
+                    br      | 5 | 1 | 4 | 4 | 2 | 4 | node-failover: fast
+                    bf      | 3 | 1 | 3 | 3 | 2 | 5 | the CA keys
+                    bfr     | 3 | 1 | 3 | 2 | 2 | 6 |
                     """)
     void levelIsTheHighestThatIsMetWithAllBelow(
             String flags,
@@ -57,7 +56,6 @@ final class HaLevelsTest {
                                 schedulers,
                                 nodes,
                                 flags.contains("f"),
-                                flags.contains("u"),
                                 flags.contains("r")));
 
         assertEquals(level, levels.reached());
@@ -135,7 +133,7 @@ final class HaLevelsTest {
     @Test
     void onlyLevelFiveClaimsToSurviveALostMachine() {
         var levels =
-                HaLevels.of(new HaLevels.Facts(true, true, true, 1, 0, 1, 1, 0, false, true, true))
+                HaLevels.of(new HaLevels.Facts(true, true, true, 1, 0, 1, 1, 0, false, true))
                         .levels();
 
         assertEquals("survives data loss, by a backup", levels.get(1).name());
@@ -154,18 +152,18 @@ final class HaLevelsTest {
     }
 
     @Test
-    void serverOfTheFirstReleaseHasNoFastFailover() {
+    void everyServerNeedsFastFailover() {
         var cluster = withBackup();
         cluster.servers.values().forEach(server -> server.fastFailover = true);
         assertEquals(6, HaLevels.of(HaLevels.Facts.of(cluster.view(), NODES, false)).reached());
 
-        cluster.server("s3").version = 1;
+        cluster.server("s3").fastFailover = false;
         assertEquals(4, HaLevels.of(HaLevels.Facts.of(cluster.view(), NODES, false)).reached());
     }
 
     @Test
     void nodeWhoseLossWouldDoHarmKeepsTheClusterAtLevelFour() {
-        var facts = new HaLevels.Facts(true, true, true, 3, 1, 3, 3, 3, true, true, true);
+        var facts = new HaLevels.Facts(true, true, true, 3, 1, 3, 3, 3, true, true);
 
         var levels = HaLevels.of(facts, Optional.of("a second replica"));
 
@@ -190,8 +188,7 @@ final class HaLevelsTest {
 
     private static TestView withBackup() {
         var cluster = new TestView();
-        cluster.server("s1").backups =
-                new ServerReport.Backups(true, false, Optional.of(TestView.START));
+        cluster.server("s1").backups = TestView.backups(true, false, Optional.of(TestView.START));
         return cluster;
     }
 }

@@ -4,46 +4,38 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
 
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 final class RecoveryAdviceTest {
     /** The commands for servers s1, s2, … in these Raft roles, as s1's machine shows them. */
     private static List<String> commands(String... roles) {
-        return commands(Availability.NONE, roles);
+        return commands(MissingNode.getInstance(), roles);
     }
 
-    private static List<String> commands(Availability cluster, String... roles) {
+    private static List<String> commands(JsonNode cluster, String... roles) {
         var servers =
                 IntStream.range(0, roles.length)
                         .mapToObj(i ->
-                                new ServerStatus(
-                                        "s" + (i + 1),
-                                        Optional.empty(),
-                                        "host:1",
-                                        false,
-                                        "",
-                                        Optional.of(roles[i])
-                                                .filter(role -> !role.equals("down"))
-                                                .map(role ->
-                                                        new ServerStatus.Raft(
-                                                                role,
-                                                                1,
-                                                                "",
-                                                                Duration.ZERO,
-                                                                1,
-                                                                0,
-                                                                1,
-                                                                false)),
-                                        new TreeMap<>()))
+                                roles[i].equals("down")
+                                        ? TestDocument.silent(
+                                                "s" + (i + 1), ServerStatus.State.DOWN, "")
+                                        : TestDocument.up(
+                                                "s" + (i + 1),
+                                                roles[i],
+                                                Duration.ZERO,
+                                                3,
+                                                Map.of()))
                         .toList();
         return RecoveryAdvice.find(
-                        new ClusterStatus(servers, new TreeMap<>(), cluster),
+                        new ClusterStatus(servers, cluster, ""),
                         Optional.of("s1"),
                         arguments -> "trireme " + arguments)
                 .orElse("")
@@ -77,11 +69,7 @@ final class RecoveryAdviceTest {
     @Test
     void learnerCountsNeitherForNorAgainstAMajority() {
         var cluster =
-                new Availability(
-                        JsonMapper.shared()
-                                .readTree("{\"servers\":[{\"name\":\"s3\",\"voter\":false}]}"),
-                        Optional.empty(),
-                        "");
+                JsonMapper.shared().readTree("{\"servers\":[{\"name\":\"s3\",\"voter\":false}]}");
 
         assertEquals(
                 "trireme recover", commands(cluster, "candidate", "down", "listener").getFirst());

@@ -11,19 +11,20 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 final class ReportExchangeTest {
-    /** As cluster version 2 sends it. Later builds must read it. */
+    /** As release 0.4.0 sends it. Later builds must read it. */
     private static final String REPLY =
             """
-            {"report":{"name":"s2","version":2,"raft":{"role":"follower","term":7,"index":1000,\
-            "lag":0,"matches":{"s1":990},"activities":[]},"details":{"release":"0.2.0",\
+            {"report":{"name":"s2","version":3,"raft":{"role":"follower","term":7,"index":1000,\
+            "lag":0,"matches":{"s1":990},"activities":[]},"details":{"release":"0.4.0",\
             "apiUrl":"https://s2:6443","uptime":"PT1H","notReady":"","setup":{"scheduler":true,\
             "fastFailover":false},"certificates":{"expire":"2027-09-27T10:00:30Z",\
             "renewable":true},"backups":{"scheduled":true,"failing":false,"last":null},\
-            "writes":{"byLatency":{"4000":8.0}}}},"events":[{"time":"2026-12-01T10:00:31Z",\
+            "writes":{"byLatency":{"4000":8.0}},\
+            "health":{"unhealthy":{},"loading":false,"stalled":{}}}},\
+            "events":[{"time":"2026-12-01T10:00:31Z",\
             "observer":"s2","shared":true,"type":"election","subject":{"role":"store","from":null,\
             "to":"s2","term":1,"token":null},"cause":"startup",\
             "message":"s2 became the Raft leader."}],"next":{"process":-5,"event":17}}\
@@ -51,12 +52,10 @@ final class ReportExchangeTest {
     }
 
     @Test
-    void healthIsAnAddedField() {
+    void healthHasItsFindings() {
         var server = new TestView.Server();
         server.health =
-                Optional.of(
-                        new HealthFindings(
-                                Map.of("s1", "slow"), true, Map.of("scheduler", "denied")));
+                new HealthFindings(Map.of("s1", "slow"), true, Map.of("scheduler", "denied"));
 
         Bytes encoded = ReportExchange.encode(server.report("s2"));
 
@@ -69,7 +68,7 @@ final class ReportExchangeTest {
     }
 
     @Test
-    void archiveOfRelease030IsPassedOnUnchanged() {
+    void archiveIsPassedOnUnchanged() {
         String reply =
                 REPLY.replace(
                         "\"last\":null",

@@ -36,7 +36,7 @@ final class StatusReaderTest {
         var servers = List.of(server("a", elected), server("b", failing));
 
         try (var reader = StatusReader.of(() -> servers, Duration.ofMinutes(1))) {
-            var status = reader.readWithAvailability();
+            var status = reader.readWithVerdict();
 
             assertEquals(Optional.of("a"), status.raftLeader().map(ServerStatus::name));
             assertEquals(

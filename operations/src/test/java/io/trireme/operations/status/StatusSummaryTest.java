@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.config.report.Problem;
-import io.trireme.operations.status.ServerReport.Backups;
 import io.trireme.operations.status.ServerView.Contact;
 
 import org.junit.jupiter.api.Test;
@@ -15,6 +14,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -37,17 +37,17 @@ final class StatusSummaryTest {
 
         assertEquals(
                 "Degraded: a new rule. HA level 4 of 6.",
-                StatusSummary.of(served.status(Availability.of(document))).summary());
+                StatusSummary.of(served.status(document)).summary());
     }
 
     @Test
     void serverOfThePreviousReleaseYieldsTheSameAnswer() {
         cluster.server("s3").contact = Contact.REFUSED;
-        cluster.server("s2").backups = new Backups(true, true, Optional.empty());
+        cluster.server("s2").backups = TestView.backups(true, true, Optional.empty());
         ObjectNode old = served.json().without(List.of("verdict", "stop"));
         old.withArray("/problems").remove(0);
 
-        var diagnosis = StatusSummary.of(served.status(Availability.of(old)));
+        var diagnosis = StatusSummary.of(served.status(old));
 
         assertFinds(diagnosis, "degraded", "server-down", "backup-failed");
         assertEquals(served.json().at("/verdict/summary").asString(), diagnosis.summary());
@@ -104,9 +104,7 @@ final class StatusSummaryTest {
     @Test
     void missingVerdictIsNeverHealthy() {
         assertFinds(
-                StatusSummary.of(served.status(Availability.unknown("timeout"))),
-                "unknown",
-                "status-unavailable");
+                StatusSummary.of(served.statusWithoutDocument()), "unknown", "status-unavailable");
     }
 
     @Test
@@ -114,7 +112,7 @@ final class StatusSummaryTest {
         cluster.servers.remove("s3");
         cluster.servers.values().forEach(server -> server.contact = Contact.REFUSED);
         assertFinds(
-                StatusSummary.of(served.status(Availability.NONE)),
+                StatusSummary.of(served.statusWithoutDocument()),
                 "unavailable",
                 "no-quorum",
                 "server-down",
@@ -122,7 +120,7 @@ final class StatusSummaryTest {
 
         cluster.server("s2").contact = Contact.SILENT;
         assertFinds(
-                StatusSummary.of(served.status(Availability.NONE)),
+                StatusSummary.of(served.statusWithoutDocument()),
                 "unknown",
                 "quorum-unknown",
                 "server-down",
@@ -131,30 +129,60 @@ final class StatusSummaryTest {
 
     @Test
     void firstBackupIsAwaitedOnlyIfItCanCome() {
-        assertFalse(Availability.of(served.json()).isFirstBackupPending());
-        cluster.server("s1").backups = new Backups(true, false, Optional.empty());
-        assertTrue(Availability.of(served.json()).isFirstBackupPending());
-        cluster.server("s1").backups = new Backups(true, true, Optional.empty());
-        assertFalse(Availability.of(served.json()).isFirstBackupPending());
+        assertFalse(served.status().isStarting());
+        cluster.server("s1").backups = TestView.backups(true, false, Optional.empty());
+        assertTrue(served.status().isStarting());
+        cluster.server("s1").backups = TestView.backups(true, true, Optional.empty());
+        assertFalse(served.status().isStarting());
+    }
+
+    @Test
+    void restartedServerIsAwaitedUntilItRespondsAndTheClusterFindsItHealthy() {
+        TestView.Server server = cluster.server("s3");
+        var beforeRestart = served.json();
+        server.contact = Contact.REFUSED;
+        assertEquals(
+                Optional.of("it does not respond yet"),
+                served.status(beforeRestart).findStartProblem("s3"));
+
+        server.contact = Contact.REACHABLE;
+        server.notReady = "etcd: starting";
+        assertEquals(Optional.of("etcd: starting"), served.status().findStartProblem("s3"));
+
+        server.notReady = "";
+        server.index = 10;
+        assertEquals(Optional.of("it is catching up"), served.status().findStartProblem("s3"));
+
+        server.index = 1_000;
+        server.health = new HealthFindings(Map.of("s3", "its disk is slow"), true, Map.of());
+        assertEquals(Optional.of("its disk is slow"), served.status().findStartProblem("s3"));
+
+        server.health = new HealthFindings(Map.of(), true, Map.of());
+        assertEquals(
+                Optional.of("its informers are loading"), served.status().findStartProblem("s3"));
+
+        server.health = HealthFindings.NONE;
+        assertEquals(Optional.empty(), served.status().findStartProblem("s3"));
+        assertTrue(served.statusWithoutDocument().findStartProblem("s3").isPresent());
     }
 
     @Test
     void serverIsAwaitedOnlyWhileItRuns() {
         cluster.server("s3").notReady = "informer-sync: loading";
-        assertTrue(Availability.of(served.json()).hasStartingServer());
+        assertTrue(served.status().isStarting());
 
         cluster.server("s3").contact = Contact.REFUSED;
-        assertFalse(Availability.of(served.json()).hasStartingServer());
+        assertFalse(served.status().isStarting());
     }
 
     @Test
     void serverThatOnlyTheCommandCannotReachIsNamedButNoConfirmedLoss() {
-        var reachesAll = Availability.of(served.json());
+        var reachesAll = served.json();
         cluster.server("s3").contact = Contact.SILENT;
         ClusterStatus status = served.status(reachesAll);
 
         assertFinds(StatusSummary.of(status), "degraded", "server-unreachable");
-        assertFalse(reachesAll.confirmsLosses(status.servers()));
-        assertTrue(Availability.of(served.json()).confirmsLosses(status.servers()));
+        assertFalse(status.confirmsLosses());
+        assertTrue(served.status().confirmsLosses());
     }
 }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.operations.status.ServerStatus.LeaseStatus;
-import io.trireme.operations.status.ServerStatus.Raft;
 
 import org.junit.jupiter.api.Test;
 
@@ -13,8 +12,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 
 final class StatusTableTest {
     private static LeaseStatus lease(String holder, String renewed) {
@@ -22,63 +19,43 @@ final class StatusTableTest {
     }
 
     @Test
-    void serverThatIsNotReadyLagsBehindTheOthersThoughItReportsNoLag() {
-        String table =
-                StatusTable.details(
-                        ClusterStatus.of(
-                                List.of(
-                                        applied("a", true, 50),
-                                        applied("b", true, 49),
-                                        applied("c", false, 8))),
-                        Instant.EPOCH);
+    void lagIsTheClustersThoughTheServerReportsNone() {
+        var cluster = TestView.healthy();
+        cluster.server("s3").index = 958;
+
+        String table = StatusTable.details(new TestDocument(cluster).status(), Instant.EPOCH);
 
         assertEquals(
                 List.of("LAG", "0", "0", "42"),
                 table.lines().limit(4).map(line -> line.split(" +", -1)[7]).toList());
     }
 
-    private static ServerStatus applied(String name, boolean ready, long index) {
-        var raft = new Raft("follower", 3, "a", Duration.ZERO, index, 0, 9, false);
-        return new ServerStatus(
-                name,
-                Optional.empty(),
-                "127.0.0.1:1",
-                ready,
-                "",
-                Optional.of(raft),
-                new TreeMap<>());
+    private static ServerStatus server(String name, LeaseStatus lease) {
+        return TestDocument.up(name, "follower", Duration.ZERO, 3, Map.of("scheduler", lease));
+    }
+
+    private static ServerStatus supporting(String name, int version) {
+        return TestDocument.up(name, "follower", Duration.ZERO, version, Map.of());
+    }
+
+    private static String json(ClusterStatus status, Instant now) {
+        return StatusSummary.of(status).toJson(now, List.of()).toPrettyString();
     }
 
     @Test
     void downServerHasDashes() {
-        var up =
-                new ServerStatus(
-                        "server-1",
-                        Optional.of(7L),
-                        "127.0.0.1:1",
-                        true,
-                        "",
-                        Optional.of(
-                                new Raft("leader", 3, "server-1", Duration.ZERO, 12, 0, 9, false)),
-                        new TreeMap<>(
-                                Map.of("scheduler", lease("server-1", "2026-11-23T10:00:30Z"))));
-        var down =
-                new ServerStatus(
-                        "server-2",
-                        Optional.empty(),
-                        "127.0.0.1:2",
-                        false,
-                        "no process",
-                        Optional.empty(),
-                        new TreeMap<>());
+        var up = server("server-1", lease("server-1", "2026-11-23T10:00:30Z"));
+        var down = TestDocument.silent("server-2", ServerStatus.State.DOWN, "no process");
         assertEquals(
                 """
-                SERVER     PID   API           READY   RAFT     TERM   APPLIED   LAG   VERSION
-                server-1   7     127.0.0.1:1   yes     leader   3      12        0     -
-                server-2   -     127.0.0.1:2   no      down     -      -         -     -
+                SERVER     PID   API             READY   RAFT       TERM   APPLIED   LAG   VERSION
+                server-1   7     server-1:6443   yes     follower   3      12        0     3
+                server-2   -     server-2:6443   no      down       -      -         -     -
 
                 LEADER OF   HOLDER     SINCE   TRANSITIONS
                 scheduler   server-1   60s     2
+
+                cluster version 3
                 """,
                 StatusTable.details(
                         ClusterStatus.of(List.of(up, down)),
@@ -100,9 +77,7 @@ final class StatusTableTest {
                         scheduler   - (server-1 until 12s ago)   -       2
                         """),
                 table);
-        assertTrue(
-                status.toJson(now, List.of()).toPrettyString().contains("\"lapsed\" : true"),
-                () -> status.toJson(now, List.of()).toPrettyString());
+        assertTrue(json(status, now).contains("\"lapsed\" : true"), () -> json(status, now));
     }
 
     @Test
@@ -117,86 +92,26 @@ final class StatusTableTest {
 
     @Test
     void withoutQuorumSaysSoAndHowOldTheAnswerIs() {
-        var follower =
-                new ServerStatus(
-                        "server-1",
-                        Optional.of(7L),
-                        "127.0.0.1:1",
-                        false,
-                        "etcd: no leader is known",
-                        Optional.of(
-                                new Raft(
-                                        "candidate",
-                                        4,
-                                        "",
-                                        Duration.ofSeconds(31),
-                                        12,
-                                        0,
-                                        9,
-                                        false)),
-                        new TreeMap<>(
-                                Map.of("scheduler", lease("server-2", "2026-11-23T10:00:30Z"))));
+        var follower = server("server-1", lease("server-2", "2026-11-23T10:00:30Z"));
         var status = ClusterStatus.of(List.of(follower, server("server-2", lease("x", ""))));
-        String json =
-                status.toJson(Instant.parse("2026-11-23T10:01:00Z"), List.of()).toPrettyString();
+        String json = json(status, Instant.parse("2026-11-23T10:01:00Z"));
         assertTrue(json.contains("\"quorum\" : false"), json);
         assertTrue(json.contains("\"asOf\" : \"2026-11-23T10:00:30Z\""), json);
     }
 
     @Test
     void leaderThatLostItsFollowersIsNoQuorum() {
-        var alone =
-                new ServerStatus(
-                        "server-1",
-                        Optional.of(7L),
-                        "127.0.0.1:1",
-                        false,
-                        "",
-                        Optional.of(
-                                new Raft(
-                                        "leader",
-                                        4,
-                                        "server-1",
-                                        Duration.ofSeconds(6),
-                                        1,
-                                        0,
-                                        1,
-                                        false)),
-                        new TreeMap<>());
+        var alone = TestDocument.up("server-1", "leader", Duration.ofSeconds(6), 3, Map.of());
         assertFalse(ClusterStatus.of(List.of(alone)).hasQuorum());
     }
 
     @Test
     void statusNamesTheServersThatHoldTheVersion() {
-        var servers = List.of(supporting("a", 2), supporting("b", 2), supporting("c", 1));
+        var servers = List.of(supporting("a", 4), supporting("b", 4), supporting("c", 3));
 
         String table = StatusTable.details(ClusterStatus.of(servers), Instant.EPOCH);
-        assertTrue(table.contains("\ncluster version 1; still to upgrade: c\n"), table);
+        assertTrue(table.contains("\ncluster version 3; still to upgrade: c\n"), table);
         table = StatusTable.details(ClusterStatus.of(servers.subList(0, 2)), Instant.EPOCH);
         assertTrue(table.contains("trireme upgrade finish"), table);
-    }
-
-    private static ServerStatus supporting(String name, int version) {
-        return new ServerStatus(
-                name,
-                Optional.empty(),
-                name + ":1",
-                true,
-                "",
-                Optional.of(new Raft("follower", 1, "a", Duration.ZERO, 1, 0, 1, false)),
-                new TreeMap<>(),
-                ServerStatus.State.UP,
-                Optional.of(new ServerStatus.Versions(version, 1)));
-    }
-
-    private static ServerStatus server(String name, LeaseStatus lease) {
-        return new ServerStatus(
-                name,
-                Optional.empty(),
-                "127.0.0.1:1",
-                true,
-                "",
-                Optional.empty(),
-                new TreeMap<>(Map.of("scheduler", lease)));
     }
 }

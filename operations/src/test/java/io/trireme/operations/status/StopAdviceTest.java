@@ -59,7 +59,7 @@ final class StopAdviceTest {
 
     @Test
     void loadingInformersAndAMembershipChangeHoldAStop() {
-        cluster.server("s3").health = Optional.of(new HealthFindings(Map.of(), true, Map.of()));
+        cluster.server("s3").health = new HealthFindings(Map.of(), true, Map.of());
         assertHeld("s1", "informers of s3");
 
         cluster.server("s2").activities = List.of("membership-change");

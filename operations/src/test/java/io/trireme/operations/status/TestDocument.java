@@ -20,6 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -46,7 +47,7 @@ final class TestDocument {
     ObjectNode json() {
         return new ClusterDocument(
                         cluster.view(),
-                        new ClusterVersion(2),
+                        new ClusterVersion(3),
                         new StoreSpace(
                                 usedBytes,
                                 100,
@@ -84,33 +85,58 @@ final class TestDocument {
 
     /** What the command reads, if it reaches the same servers as s1 does. */
     ClusterStatus status() {
-        return status(Availability.of(json()));
+        return status(json());
     }
 
-    ClusterStatus status(Availability availability) {
-        var servers = cluster.servers.keySet().stream().map(this::server).toList();
-        return new ClusterStatus(servers, new TreeMap<>(), availability);
+    ClusterStatus status(JsonNode document) {
+        return new ClusterStatus(
+                cluster.servers.keySet().stream().map(this::server).toList(), document, "");
+    }
+
+    ClusterStatus statusWithoutDocument() {
+        return ClusterStatus.of(status().servers());
     }
 
     private ServerStatus server(String name) {
         TestView.Server server = cluster.server(name);
-        String api = name + ":6443";
-        var raft = new ServerStatus.Raft(server.role, 7, "s2", Duration.ZERO, 1, 0, 1, false);
         return switch (server.contact) {
-            case REACHABLE ->
-                    new ServerStatus(
-                            name,
-                            Optional.empty(),
-                            api,
-                            true,
-                            "",
-                            Optional.of(raft),
-                            new TreeMap<>());
-            case REFUSED ->
-                    ServerStatus.unreachable(name, Optional.empty(), api, State.DOWN, "no process");
-            case SILENT, NOT_POLLED ->
-                    ServerStatus.unreachable(name, Optional.empty(), api, State.UNKNOWN, "timeout");
+            case REACHABLE -> up(name, server.role, Duration.ZERO, server.version, Map.of());
+            case REFUSED -> silent(name, State.DOWN, "no process");
+            case SILENT, NOT_POLLED -> silent(name, State.UNKNOWN, "timeout");
         };
+    }
+
+    static ServerStatus up(
+            String name,
+            String role,
+            Duration lastContact,
+            int version,
+            Map<String, ServerStatus.LeaseStatus> leases) {
+        return new ServerStatus(
+                name,
+                Optional.of(7L),
+                name + ":6443",
+                true,
+                "",
+                Optional.of(new ServerStatus.Raft(role, 3, lastContact, 12, 0, 9, false)),
+                new TreeMap<>(leases),
+                State.UP,
+                Optional.of(new ServerStatus.Versions(version, 3)),
+                "");
+    }
+
+    static ServerStatus silent(String name, State state, String reason) {
+        return new ServerStatus(
+                name,
+                Optional.empty(),
+                name + ":6443",
+                false,
+                reason,
+                Optional.empty(),
+                new TreeMap<>(),
+                state,
+                Optional.empty(),
+                "");
     }
 
     List<String> ids() {

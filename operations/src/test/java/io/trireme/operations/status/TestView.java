@@ -34,11 +34,13 @@ final class TestView {
     static final class Server {
         Contact contact = Contact.REACHABLE;
         boolean learner;
+        boolean starting;
         boolean fastFailover;
         Optional<Boolean> oneAddress = Optional.empty();
         Optional<String> host = Optional.empty();
         boolean reported = true;
-        int version = 2;
+        int version = 3;
+        String release = "0.4.0";
         String role = "follower";
         long term = 7;
         long index = 1_000;
@@ -48,16 +50,17 @@ final class TestView {
         Duration uptime = Duration.ofHours(1);
         String notReady = "";
         Certificates certificates =
-                new Certificates(Optional.of(START.plus(Duration.ofDays(300))), true);
-        Backups backups = new Backups(true, false, Optional.empty());
+                new Certificates(
+                        Optional.of(START.plus(Duration.ofDays(300))), true, Optional.empty());
+        Backups backups = backups(true, false, Optional.empty());
         WriteRates writes = WriteRates.NONE;
-        Optional<HealthFindings> health = Optional.empty();
+        HealthFindings health = HealthFindings.NONE;
         Optional<Instant> lastRepair = Optional.empty();
 
         ServerReport report(String name) {
             var details =
                     new ServerReport.Details(
-                            "0.2.0",
+                            release,
                             Optional.of("https://" + name + ":6443"),
                             uptime,
                             notReady,
@@ -77,7 +80,7 @@ final class TestView {
                     name,
                     version,
                     new ServerReport.Raft(role, term, index, 0, matches, activities),
-                    Optional.of(details).filter(_ -> version > 1));
+                    Optional.of(details).filter(_ -> !starting));
         }
 
         private ServerView view(String name) {
@@ -103,10 +106,14 @@ final class TestView {
     /** Three servers with a backup and a controller manager, and so without a problem. */
     static TestView healthy() {
         var cluster = new TestView();
-        cluster.server("s1").backups = new Backups(true, false, Optional.of(START));
+        cluster.server("s1").backups = backups(true, false, Optional.of(START));
         cluster.leaseRole = "controller-manager";
         cluster.lease("s1", -30);
         return cluster;
+    }
+
+    static Backups backups(boolean scheduled, boolean failing, Optional<Instant> last) {
+        return new Backups(scheduled, failing, last, Optional.empty(), Optional.empty());
     }
 
     /** Adds the server if it is new. */

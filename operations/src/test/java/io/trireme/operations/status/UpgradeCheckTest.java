@@ -96,11 +96,30 @@ final class UpgradeCheckTest {
 
     @Test
     void nothingIsSafeWithoutAQuorumOrAVerdict() {
-        assertFalse(UpgradeCheck.of("s1", served.status(Availability.unknown("timeout"))).safe());
+        assertFalse(UpgradeCheck.of("s1", served.statusWithoutDocument()).safe());
 
         served.loseQuorum(Duration.ofSeconds(30));
 
         assertTrue(check("s1").problems().getFirst().startsWith("Unavailable: "));
+    }
+
+    @Test
+    void aMemberBeforeTheOldestSupportedReleaseBlocksTheUpgrade() {
+        cluster.server("s3").release = "0.3.0";
+
+        assertEquals(
+                List.of(
+                        "s3 runs a release before 0.4.0, and a rolling upgrade starts from 0.4.0. Upgrade the cluster to 0.4.0 first, with the command of that release."),
+                check("s1").problems());
+
+        cluster.server("s3").release = "0.10.0";
+        assertTrue(check("s1").safe());
+
+        cluster.server("s2").version = 0;
+        assertTrue(
+                UpgradeCheck.tooOld(served.statusWithoutDocument())
+                        .getFirst()
+                        .startsWith("s2 runs"));
     }
 
     @Test

@@ -80,7 +80,8 @@ final class PackageInfoTest {
     @ParameterizedTest
     @EnumSource(PackageFormat.class)
     void packageOfAnEarlierReleaseIsRejected(PackageFormat format) throws Exception {
-        assertRejected("before 0.3.0", create(format, "rm root/opt/trireme/lib/build.properties"));
+        assertRejected(
+                "no build of Trireme", create(format, "rm root/opt/trireme/lib/build.properties"));
     }
 
     @Test

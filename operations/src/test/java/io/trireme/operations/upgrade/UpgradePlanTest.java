@@ -108,7 +108,7 @@ final class UpgradePlanTest {
                 List.of(
                         "The package's SHA-256 is " + "a".repeat(64) + ".",
                         "Opted out, to be upgraded by hand: worker-1.",
-                        "With an agent before 0.3.0 or of another kind, to be upgraded by hand: worker-2."),
+                        "With an agent of another kind, to be upgraded by hand: worker-2."),
                 plan.notes());
     }
 
@@ -146,6 +146,15 @@ final class UpgradePlanTest {
     void releaseMustSupportTheClusterVersion() {
         assertRejected("supports cluster versions up to 4, and the cluster has version 5", 5);
         assertRejected("needs cluster version 3 or later", 2);
+    }
+
+    @Test
+    void releaseBeforeTheOldestPeerIsRejected() {
+        var old =
+                new PackageInfo(PackageFormat.DEB, "old", 1, new Build("0.3.0", "", "amd64", 1, 3));
+        upgrade = Upgrade.of(List.of(old), 30, true);
+
+        assertRejected("the oldest release that can is 0.4.0", 3);
     }
 
     private static PackageInfo arm64(PackageFormat format, String id) {

@@ -140,9 +140,7 @@ function stateOf({ reachable, ready, reason, unhealthy, ageSeconds }, { age, sta
         return [status("bad", "Unhealthy"), h("small", {}, unhealthy)];
     }
     if (!ready) {
-        const state =
-            ready === null ? status("unknown", "Running") : status("warning", "Not ready");
-        return [state, h("small", {}, reason)];
+        return [status("warning", "Not ready"), h("small", {}, reason)];
     }
     return stale ? status("unknown", "Was ready") : status("good", "Ready");
 }

@@ -6,7 +6,7 @@
  * @property {string | null} apiUrl
  * @property {boolean | null} reachable
  * @property {number | null} ageSeconds
- * @property {boolean | null} ready
+ * @property {boolean} ready
  * @property {string | null} reason
  * @property {string | null} [unhealthy] the cause
  * @property {string} role

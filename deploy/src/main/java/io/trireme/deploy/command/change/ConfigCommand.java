@@ -142,10 +142,7 @@ public final class ConfigCommand extends CommandGroup {
         out().println(rows.isEmpty() ? ifNone : StatusTable.table(table).stripTrailing());
         document.silent()
                 .forEach(server ->
-                        out().println(
-                                        "warning: "
-                                                + server
-                                                + " is unreachable, or too old to report its settings"));
+                        out().println("warning: " + server + " is unreachable or starting"));
         document.problems().forEach(problem -> out().println("warning: " + problem));
         out().flush();
     }

@@ -8,7 +8,8 @@ import io.trireme.config.admin.RejectedException;
 import io.trireme.deploy.command.OperationOptions;
 import io.trireme.deploy.command.Retry;
 import io.trireme.deploy.command.TimeoutOption;
-import io.trireme.operations.check.FailoverCheck;
+import io.trireme.operations.status.StatusReader;
+import io.trireme.operations.status.UpgradeCheck;
 import io.trireme.operations.upgrade.MachineFacts;
 import io.trireme.operations.upgrade.PackageInfo;
 import io.trireme.operations.upgrade.Upgrade;
@@ -114,6 +115,12 @@ final class UpgradeApplyCommand implements Callable<Integer> {
     private int apply(List<Path> files, List<PackageInfo> packages)
             throws IOException, InterruptedException {
         var upgrade = Upgrade.of(packages, rollbackAfter.toSeconds(), !skipCheck);
+        try (var reader = parent.cluster().statusReader(StatusReader.TIMEOUT)) {
+            List<String> tooOld = UpgradeCheck.tooOld(reader.readWithVerdict());
+            if (!tooOld.isEmpty()) {
+                throw new RejectedException(String.join(" ", tooOld) + " Nothing was changed");
+            }
+        }
         try (var client = parent.cluster().client()) {
             var servers = new TreeMap<String, AdminClient>();
             client.servers()
@@ -121,15 +128,6 @@ final class UpgradeApplyCommand implements Callable<Integer> {
             var facts = new TreeMap<String, MachineFacts>();
             for (var server : servers.entrySet()) {
                 facts.put(server.getKey(), call(server, one -> Retry.call(one::facts)));
-                if (packages.size() > 1
-                        && !call(server, one -> Retry.call(one::takesSeveralPackages))) {
-                    throw new RejectedException(
-                            server.getKey()
-                                    + " runs a release that takes only one package, so machines that need another must opt out and be upgraded by hand; see docs/tasks/upgrade.md");
-                }
-            }
-            for (String warning : new FailoverCheck(client.api()).upgradeWarnings()) {
-                operation.display().progress("warning: " + warning);
             }
             AddonOptions.unfinishedHooks(client)
                     .forEach(warning -> operation.display().progress("warning: " + warning));

@@ -8,7 +8,6 @@ import io.trireme.deploy.command.ProgressDisplay;
 import io.trireme.deploy.command.Prompt;
 import io.trireme.deploy.command.ReportFormat;
 import io.trireme.deploy.command.TimeoutOption;
-import io.trireme.operations.check.FailoverCheck;
 import io.trireme.operations.status.ClusterStatus;
 import io.trireme.operations.status.ServerStatus;
 import io.trireme.operations.status.UpgradeCheck;
@@ -76,13 +75,10 @@ public final class UpgradeCommand extends CommandGroup {
                         .orElseThrow(() -> new ConfigException("name the server to check"));
         UpgradeCheck check;
         try (var reader = cluster.statusReader(timeout.orElse(TIMEOUT))) {
-            check = UpgradeCheck.of(server, reader.readWithAvailability());
+            check = UpgradeCheck.of(server, reader.readWithVerdict());
         }
         var notes = new ArrayList<>(check.notes());
         try (var client = cluster.client(timeout.orElse(TIMEOUT))) {
-            if (check.safe()) {
-                notes.addAll(new FailoverCheck(client.api()).upgradeWarnings());
-            }
             notes.addAll(AddonOptions.unfinishedHooks(client));
         }
         if (output.isJson()) {
@@ -139,7 +135,7 @@ public final class UpgradeCommand extends CommandGroup {
         }
     }
 
-    /** The leader asks every member again; a leader of the first release could not. */
+    /** A leader that is not upgraded yet would report its own version as reached. */
     private static ServerStatus upgradedLeader(ClusterStatus status) throws IOException {
         List<String> old = status.outdated();
         if (!old.isEmpty()) {

@@ -54,7 +54,7 @@ public final class StatusCommand implements Callable<Integer> {
 
         try (var reader = cluster.statusReader(timeout.orElse(defaultTimeout()))) {
             while (true) {
-                ClusterStatus status = reader.readWithAvailability();
+                ClusterStatus status = reader.readWithVerdict();
                 List<LocalNodeStatus> nodes =
                         !cluster.isRemote() && cluster.server().isEmpty()
                                 ? LocalStatus.nodes(cluster.local())

@@ -37,7 +37,7 @@ record StatusFindings(StatusSummary diagnosis, Optional<String> advice) {
         return new StatusFindings(
                 diagnose(status, List.of()).map(problem -> problem.withHint(hint)),
                 RecoveryAdvice.find(status, Optional.empty(), hint)
-                        .filter(_ -> status.availability().confirmsLosses(status.servers())));
+                        .filter(_ -> status.confirmsLosses()));
     }
 
     /**
@@ -55,7 +55,7 @@ record StatusFindings(StatusSummary diagnosis, Optional<String> advice) {
                 RecoveryAdvice.find(status, Optional.of(server.name()), hint)
                         .filter(_ -> obstacles.isEmpty())
                         // A quorum that only this machine cannot reach needs no recovery.
-                        .filter(_ -> status.hasQuorum() || !status.availability().hasQuorum());
+                        .filter(_ -> status.hasQuorum() || !status.reportsQuorum());
         var problems = new ArrayList<>(obstacles);
         if (advice.isPresent() && installed) {
             new InstalledServices(MachineFiles.SYSTEM)

@@ -118,7 +118,7 @@ public final class SupportBundleCommand implements Callable<Integer> {
 
     private String status() throws IOException, InterruptedException {
         try (var reader = cluster.statusReader(BundleItem.TIMEOUT)) {
-            return StatusTable.of(reader.readWithAvailability(), InstantSource.system().instant());
+            return StatusTable.of(reader.readWithVerdict(), InstantSource.system().instant());
         }
     }
 }
