@@ -153,9 +153,11 @@ jvm_options() {
 class_path() {
   local LC_ALL=C jar path=
   for jar in "$2"/*.jar; do
-    # The JVM keeps the index of every jar in its heap, so an agent does without the servers' large ones.
     case $1:${jar##*/} in
+      # The JVM keeps the index of every jar in its heap, so an agent does without the servers' large ones.
       agent:ratis-* | agent:rocksdbjni-* | agent:bc*-jdk18on-* | agent:software.amazon.*) ;;
+      # No AOT cache takes picocli's Java 5 classes, and the JVM opens every jar before the one that has a class.
+      *:picocli-*) path=:$jar$path ;;
       *) path+=:$jar ;;
     esac
   done

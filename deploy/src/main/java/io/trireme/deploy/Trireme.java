@@ -118,6 +118,11 @@ public final class Trireme implements Runnable {
             System.out.print(Overview.text());
             return;
         }
+        System.exit(execute(args));
+    }
+
+    /** Runs a command in this process, and returns its exit code. */
+    static int execute(String... args) {
         // Netty and the JDK's TLS put each key into a key store in memory. To encrypt it there
         // guards nothing, and with the usual 10,000 rounds it took a seventh of what a start
         // computes.
@@ -125,7 +130,7 @@ public final class Trireme implements Runnable {
         // Before anything of gRPC, which logs by java.util.logging.
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
-        System.exit(commandLineFor(args.length > 0 ? args[0] : "").execute(args));
+        return commandLineFor(args[0]).execute(args);
     }
 
     /** Without a command: what there is. */
