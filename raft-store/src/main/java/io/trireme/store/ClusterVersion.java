@@ -6,19 +6,12 @@ package io.trireme.store;
  * that introduced it. The version never decreases.
  */
 public record ClusterVersion(int value) implements Comparable<ClusterVersion> {
-    /** The first release, which stores no version. */
+    /** The version of stored data that names none, and of an empty state. */
     public static final ClusterVersion INITIAL = new ClusterVersion(1);
 
-    /** Introduces {@link Store#erase} and encrypted values. */
     public static final ClusterVersion ENCRYPTION = new ClusterVersion(2);
-
-    /** Introduces status reports between members. */
     public static final ClusterVersion REPORTS = new ClusterVersion(2);
-
-    /** Introduces the archive of changes. */
     public static final ClusterVersion ARCHIVE = new ClusterVersion(3);
-
-    /** Servers run rolling operations, and keep the cluster's settings and add-ons. */
     public static final ClusterVersion OPERATIONS = new ClusterVersion(3);
 
     /** The claims of deleted Nodes are compacted into shared ConfigMaps. */
@@ -27,8 +20,11 @@ public record ClusterVersion(int value) implements Comparable<ClusterVersion> {
     /** An add-on's objects may be handed over to a Helm release. */
     public static final ClusterVersion HELM_HANDOVER = new ClusterVersion(4);
 
-    /** The lowest version that this build can run at. */
-    public static final ClusterVersion OLDEST = INITIAL;
+    /**
+     * The lowest version that this build runs at. A store raises older data to it before it serves
+     * a write or a linearizable read.
+     */
+    public static final ClusterVersion OLDEST = new ClusterVersion(3);
 
     /** The highest version that this build supports. */
     public static final ClusterVersion CURRENT = new ClusterVersion(4);
@@ -41,6 +37,11 @@ public record ClusterVersion(int value) implements Comparable<ClusterVersion> {
 
     public boolean isAtLeast(ClusterVersion other) {
         return value >= other.value;
+    }
+
+    /** The version that a store runs at whose data has this version. */
+    public ClusterVersion orOldest() {
+        return isAtLeast(OLDEST) ? this : OLDEST;
     }
 
     @Override

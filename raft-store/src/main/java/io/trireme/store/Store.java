@@ -130,10 +130,10 @@ public interface Store extends AutoCloseable {
 
     /**
      * The cluster version as far as this member has applied the log. Read from memory, also without
-     * a quorum; it never decreases.
+     * a quorum. It never decreases, and is at least {@link ClusterVersion#OLDEST}.
      */
     default ClusterVersion clusterVersion() {
-        return ClusterVersion.INITIAL;
+        return ClusterVersion.OLDEST;
     }
 
     /**

@@ -35,7 +35,7 @@ record StoreMember(
         Path home = Path.of(System.getProperty("trireme.home", "."));
         store.reportTrialWhile(() -> Upgrades.isServerOnTrial(home));
         // Hold the version until the operations can say whether an upgrade is in progress.
-        store.holdVersionWhile(() -> store.clusterVersion().isAtLeast(ClusterVersion.OPERATIONS));
+        store.holdVersionWhile(() -> true);
         var health = new OwnHealth(store::health, store.members());
         return new StoreMember(
                 config,

@@ -14,24 +14,17 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Deletes the broad grants that servers of the first release create and depend on, once the cluster
- * version shows that none of them is a member. An object that an operator has marked {@code
- * autoupdate: "false"} stays.
+ * Converts a cluster that release 0.1.0 created: deletes its broad grants, which let every node
+ * read all Secrets. An object that an operator has marked {@code autoupdate: "false"} stays.
  */
-record RetiredGrants(Store store, Resource roles, Resource bindings, Deletion deletion)
-        implements Work {
+record RetiredGrants(Resource roles, Resource bindings, Deletion deletion) implements Work {
     private static final Logger log = LoggerFactory.getLogger(RetiredGrants.class);
-
-    /** Every server of this version has the Node authorizer and an account per controller. */
-    private static final ClusterVersion SINCE = new ClusterVersion(2);
 
     @Override
     public void run() throws InterruptedException {
-        if (store.clusterVersion().isAtLeast(SINCE)) {
-            delete(bindings, "trireme:nodes");
-            delete(bindings, "trireme:controllers");
-            delete(roles, "trireme:controllers");
-        }
+        delete(bindings, "trireme:nodes");
+        delete(bindings, "trireme:controllers");
+        delete(roles, "trireme:controllers");
     }
 
     private void delete(Resource resource, String name) throws InterruptedException {

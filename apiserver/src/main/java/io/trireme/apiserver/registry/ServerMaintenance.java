@@ -122,7 +122,6 @@ final class ServerMaintenance implements AutoCloseable {
         String rbac = "rbac.authorization.k8s.io";
         chores.add(
                 new RetiredGrants(
-                        parts.store(),
                         resource(rbac, "v1", "clusterroles"),
                         resource(rbac, "v1", "clusterrolebindings"),
                         parts.writes().deletion()));

@@ -5,14 +5,11 @@ import static io.trireme.apiserver.TestWaits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.store.ClusterVersion;
-import io.trireme.store.memory.ForwardingStore;
 import io.trireme.store.memory.InMemoryStore;
 
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicReference;
 
 final class RetiredGrantsTest {
     private static final String BINDINGS = "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings";
@@ -30,23 +27,15 @@ final class RetiredGrantsTest {
     }
 
     @Test
-    void bindingGoesWhenTheClusterVersionIsRaisedUnlessItOptedOut() throws InterruptedException {
-        var version = new AtomicReference<>(ClusterVersion.INITIAL);
-        var store =
-                new ForwardingStore(new InMemoryStore()) {
-                    @Override
-                    public ClusterVersion clusterVersion() {
-                        return version.get();
-                    }
-                };
-        try (var server = TestRegistry.over(store)) {
+    void bindingIsDeletedUnlessItOptedOut() throws InterruptedException {
+        try (var server = TestRegistry.over(new InMemoryStore())) {
             bind(server, "trireme:nodes", true);
             bind(server, "trireme:controllers", false);
-            await().until(() -> server.get(BINDINGS).json().path("items").size() == 2);
-            assertTrue(server.api.roundNow(LIMIT));
-            assertEquals(200, server.get(BINDINGS + "/trireme:nodes").status());
-
-            version.set(ClusterVersion.CURRENT);
+            await().until(() ->
+                    server.get(BINDINGS + "?resourceVersion=0")
+                            .json()
+                            .toString()
+                            .contains("trireme:controllers"));
             assertTrue(server.api.roundNow(LIMIT));
 
             assertEquals(404, server.get(BINDINGS + "/trireme:nodes").status());

@@ -10,7 +10,6 @@ import io.trireme.config.pki.RecoveryKey;
 import io.trireme.protection.backup.BackupDirectory;
 import io.trireme.protection.backup.ScheduledBackups;
 import io.trireme.protection.encryption.Encryption;
-import io.trireme.store.ClusterVersion;
 import io.trireme.store.KeyValue;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
@@ -255,9 +254,6 @@ public final class Archive implements AutoCloseable {
     private String offReason() {
         if (!config.backups().archive().isOn()) {
             return "archive-retention is 0";
-        }
-        if (!store.clusterVersion().isAtLeast(ClusterVersion.ARCHIVE)) {
-            return "it needs cluster version " + ClusterVersion.ARCHIVE + "; finish the upgrade";
         }
         return writable ? "" : "the default directory is not writable; set backup-dir";
     }

@@ -7,7 +7,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -51,17 +50,15 @@ public record ArchiveStatus(
     /** How long an event such as a gap is a warning. */
     static final Duration RECENT = Duration.ofDays(1);
 
-    /** An older server leaves the newer fields out. */
     public ArchiveStatus {
-        recoveryKey = Objects.requireNonNullElse(recoveryKey, "");
-        notices = List.copyOf(Objects.requireNonNullElse(notices, List.of()));
-        formerArchives = List.copyOf(Objects.requireNonNullElse(formerArchives, List.of()));
+        notices = List.copyOf(notices);
+        formerArchives = List.copyOf(formerArchives);
     }
 
     /**
      * @param uploader whether it is this server's turn to upload
      * @param newest the time up to which all changes are off site, if this server uploads
-     * @param intervalMillis the pause between uploads; empty from an older server
+     * @param intervalMillis the pause between uploads
      * @param keepsDeletedFiles whether the bucket only hid the last file that this server deleted
      */
     public record OffSite(
@@ -72,7 +69,7 @@ public record ArchiveStatus(
             Optional<Instant> rehearsed,
             String rehearsalProblem,
             long purged,
-            Optional<Long> intervalMillis,
+            long intervalMillis,
             Optional<Boolean> keepsDeletedFiles) {}
 
     /** The messages of this server's problems. */
@@ -131,7 +128,7 @@ public record ArchiveStatus(
 
     /** An error if the upload after this one is overdue. */
     static Optional<Problem> findBehind(OffSite last, Instant now) {
-        Duration limit = OFF_SITE_AGE_MAX.plusMillis(last.intervalMillis.orElse(0L));
+        Duration limit = OFF_SITE_AGE_MAX.plusMillis(last.intervalMillis);
         return last.newest
                 .filter(newest -> newest.plus(limit).isBefore(now))
                 .map(newest ->

@@ -55,7 +55,7 @@ final class ChainReplay {
     private Optional<Path> merged = Optional.empty();
     private long position;
     private Instant time = Instant.EPOCH;
-    private ClusterVersion version = ClusterVersion.ARCHIVE;
+    private ClusterVersion version = SegmentReader.FORMAT_1;
 
     ChainReplay(
             ArchiveSource source,

@@ -65,7 +65,7 @@ final class Sealer {
         this.clock = clock;
     }
 
-    /** The recovery key of the newest secrets; a cluster of the first release has none. */
+    /** The recovery key of the newest secrets; a cluster may have none. */
     Optional<RecoveryKey> findKey() {
         return key;
     }

@@ -22,6 +22,9 @@ import java.util.Optional;
 
 /** A cursor over the blocks of a segment. One thread. */
 final class SegmentReader implements AutoCloseable {
+    /** The cluster version of the segments whose first line names format 1. */
+    static final ClusterVersion FORMAT_1 = new ClusterVersion(3);
+
     private final RandomAccessFile in;
     private final ArchiveFile file;
     private long offset;
@@ -41,7 +44,7 @@ final class SegmentReader implements AutoCloseable {
      * older build rejects them even if it can read the full backup before them.
      */
     static byte[] header(ClusterVersion version) {
-        int format = version.compareTo(ClusterVersion.ARCHIVE) > 0 ? version.value() : 1;
+        int format = version.compareTo(FORMAT_1) > 0 ? version.value() : 1;
         return ("trireme-archive-changes " + format + "\n").getBytes(UTF_8);
     }
 
@@ -88,9 +91,7 @@ final class SegmentReader implements AutoCloseable {
     }
 
     private ClusterVersion readVersion() throws IOException {
-        for (int value = ClusterVersion.ARCHIVE.value();
-                value <= ClusterVersion.CURRENT.value();
-                value++) {
+        for (int value = FORMAT_1.value(); value <= ClusterVersion.CURRENT.value(); value++) {
             var known = new ClusterVersion(value);
             if (Arrays.equals(header(known), read(0, header(known).length))) {
                 return known;

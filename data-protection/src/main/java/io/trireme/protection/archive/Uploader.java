@@ -132,7 +132,7 @@ final class Uploader implements AutoCloseable {
                 rehearsal.findLast(),
                 mine ? rehearsal.problem() : "",
                 purged,
-                Optional.of(settings.uploadInterval().toMillis()),
+                settings.uploadInterval().toMillis(),
                 transfer.map(held -> held.remote().source().storage().keepsDeletedFiles()));
     }
 
@@ -163,12 +163,10 @@ final class Uploader implements AutoCloseable {
     }
 
     private Duration coordinate() {
-        if (parts.store().clusterVersion().isAtLeast(ClusterVersion.ARCHIVE)) {
-            String reason = ArchiveStatus.firstReason(pauseReason.get(), problem());
-            turn.reconcile(!reason.isEmpty());
-            if (turn.isMine()) {
-                sealRequest.respond(newest.map(ArchiveFile::last).orElse(0L), reason);
-            }
+        String reason = ArchiveStatus.firstReason(pauseReason.get(), problem());
+        turn.reconcile(!reason.isEmpty());
+        if (turn.isMine()) {
+            sealRequest.respond(newest.map(ArchiveFile::last).orElse(0L), reason);
         }
         return SECOND;
     }

@@ -152,10 +152,7 @@ public final class Encryption implements Feature {
 
     void addKey(EncryptionKey key) throws IOException {
         keys.add(key);
-        CommonKeys agreement = rotation.agreement(Consistency.LINEARIZABLE);
-        if (rotation.isAllowed()) {
-            var _ = rotation.publish(agreement);
-        }
+        var _ = rotation.publish(rotation.agreement(Consistency.LINEARIZABLE));
     }
 
     private Duration reconcile() throws InterruptedException {

@@ -4,7 +4,6 @@ import io.trireme.config.admin.RejectedException;
 import io.trireme.config.pki.EncryptionKey;
 import io.trireme.protection.encryption.Keyring.DataKey;
 import io.trireme.protection.encryption.Keyring.Phase;
-import io.trireme.store.ClusterVersion;
 import io.trireme.store.Consistency;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
@@ -68,9 +67,6 @@ final class Rotation {
     boolean step() throws InterruptedException {
         boolean known = keys.codec().keyring().exists();
         Codec codec = keys.refresh(known ? Consistency.SERIALIZABLE : Consistency.LINEARIZABLE);
-        if (!isAllowed()) {
-            return false;
-        }
         CommonKeys agreement = agreement(Consistency.SERIALIZABLE);
         if (publish(agreement)) {
             return true;
@@ -122,10 +118,6 @@ final class Rotation {
                 && (keyring.phase() == Phase.CLEAN
                         || (keyring.phase() == Phase.ERASING
                                 && erased(agreement) >= keyring.generation()));
-    }
-
-    boolean isAllowed() {
-        return store.clusterVersion().isAtLeast(ClusterVersion.ENCRYPTION);
     }
 
     CommonKeys agreement(Consistency consistency) {
@@ -228,14 +220,11 @@ final class Rotation {
      * Begins a generation, and returns its number.
      *
      * @param keyId the encryption key to change to
-     * @throws RejectedException if the cluster version or a member's keys do not allow it
+     * @throws RejectedException if a member's keys do not allow it
      */
     long rotate(Optional<String> keyId) {
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             Codec codec = keys.refresh(Consistency.LINEARIZABLE);
-            if (!isAllowed()) {
-                throw new RejectedException(SecretsStatus.VERSION_TOO_LOW);
-            }
             CommonKeys agreement = agreement(Consistency.LINEARIZABLE);
             Optional<EncryptionKey> key =
                     keyId.isPresent()

@@ -2,7 +2,6 @@ package io.trireme.protection.encryption;
 
 import io.trireme.config.EncryptionSettings;
 import io.trireme.protection.encryption.Keyring.Phase;
-import io.trireme.store.ClusterVersion;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +53,7 @@ public record SecretsStatus(
             Keyring keyring, CommonKeys agreement, int clusterVersion, long revision) {
         var servers = new ArrayList<Server>();
         agreement.members().forEach((name, own) -> servers.add(server(name, own, keyring)));
-        String reason = reason(keyring, agreement, clusterVersion);
+        String reason = reason(keyring, agreement);
         var keys = new ArrayList<>(keyring.wrappingKeys());
         keys.addAll(keyring.configuredKeys());
         Progress progress =
@@ -85,7 +84,7 @@ public record SecretsStatus(
         return new Server(name, own.map(MemberKeys::keys).orElse(List.of()), erased);
     }
 
-    private static String reason(Keyring keyring, CommonKeys agreement, int clusterVersion) {
+    private static String reason(Keyring keyring, CommonKeys agreement) {
         Optional<Rule> rule = Keyring.findSecretsRule(keyring.rules());
         if (rule.isPresent()) {
             return rule.get().provider().equals(Rule.IDENTITY)
@@ -94,9 +93,6 @@ public record SecretsStatus(
         }
         if (!keyring.dataKeys().isEmpty()) {
             return "";
-        }
-        if (clusterVersion < ClusterVersion.ENCRYPTION.value()) {
-            return VERSION_TOO_LOW;
         }
         if (agreement.hasCommonKey()) {
             return "the migration is about to begin";

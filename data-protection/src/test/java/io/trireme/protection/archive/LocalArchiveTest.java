@@ -10,7 +10,6 @@ import io.trireme.protection.backup.BackupDirectory;
 import io.trireme.protection.encryption.Rotations;
 import io.trireme.store.Backup;
 import io.trireme.store.Bytes;
-import io.trireme.store.ClusterVersion;
 import io.trireme.store.KeyRange;
 import io.trireme.store.KeyValue;
 import io.trireme.store.Revision;
@@ -421,7 +420,7 @@ final class LocalArchiveTest {
                 files.catalog().lastRevision(),
                 revision.value(),
                 time,
-                ClusterVersion.ARCHIVE,
+                SegmentReader.FORMAT_1,
                 changes);
         try (var reader = files.read(files.catalog().findLastSegment().orElseThrow())) {
             var read = new ArrayList<ArchivedChange>();

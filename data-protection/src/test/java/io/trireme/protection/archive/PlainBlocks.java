@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.common.hash.Hashing;
 
 import io.trireme.store.Bytes;
-import io.trireme.store.ClusterVersion;
 import io.trireme.store.KeyValue;
 import io.trireme.store.LeaseId;
 import io.trireme.store.Revision;
@@ -114,7 +113,7 @@ final class PlainBlocks {
         header.putInt(
                 checksumAt, Hashing.crc32c().hashBytes(header.array(), 0, checksumAt).asInt());
         return concat(
-                SegmentReader.header(ClusterVersion.ARCHIVE), header.array(), parts.toByteArray());
+                SegmentReader.header(SegmentReader.FORMAT_1), header.array(), parts.toByteArray());
     }
 
     static byte[] deflate(byte[] plain) throws IOException {

@@ -33,7 +33,7 @@ final class VersionRaiseTest {
     private static final ClusterVersion RAISED = new ClusterVersion(4);
 
     @TempDir Path root;
-    private volatile ClusterVersion version = ClusterVersion.ARCHIVE;
+    private volatile ClusterVersion version = SegmentReader.FORMAT_1;
 
     private final class UpgradedStore extends ForwardingStore {
         UpgradedStore() {
@@ -60,7 +60,7 @@ final class VersionRaiseTest {
                         BackupWriter.begin(
                                 read.origin(),
                                 read.revision(),
-                                ClusterVersion.ARCHIVE,
+                                SegmentReader.FORMAT_1,
                                 Map.of(),
                                 List.of(),
                                 out);
@@ -90,7 +90,7 @@ final class VersionRaiseTest {
                     !TestArchive.files(offSite, "trireme-").isEmpty() && reaches(offSite, after));
 
             for (Path archive : List.of(server.directory(), offSite)) {
-                assertEquals(ClusterVersion.ARCHIVE, restoredVersion(server, archive, before));
+                assertEquals(SegmentReader.FORMAT_1, restoredVersion(server, archive, before));
                 assertEquals(RAISED, restoredVersion(server, archive, after));
             }
             // Release 0.4.0 reads only the first of these formats.

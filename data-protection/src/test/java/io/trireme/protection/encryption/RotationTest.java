@@ -15,7 +15,6 @@ import io.trireme.config.admin.RejectedException;
 import io.trireme.config.pki.EncryptionKey;
 import io.trireme.protection.encryption.SecretsStatus.Progress;
 import io.trireme.store.Bytes;
-import io.trireme.store.ClusterVersion;
 import io.trireme.store.KeyRange;
 import io.trireme.store.Revision;
 import io.trireme.store.StoreException;
@@ -157,16 +156,10 @@ final class RotationTest {
     }
 
     @Test
-    void encryptionWaitsForTheVersionAndForAKeyOnEveryServer() throws Exception {
+    void encryptionWaitsForAKeyOnEveryServer() throws Exception {
         var servers = new TestServers(directory);
-        servers.version = ClusterVersion.INITIAL;
         EncryptionKey.addAll(servers.keyFile("a"), List.of(KEY));
-        Revision before = servers.stored.currentRevision();
         servers.startAll();
-        assertEquals(before, servers.stored.currentRevision());
-        assertEquals(SecretsStatus.VERSION_TOO_LOW, servers.status().reason());
-
-        servers.version = ClusterVersion.ENCRYPTION;
         servers.running.get("b").addKey(KEY);
         servers.settle();
         servers.store("a").commit(Transaction.put(key("one"), secret("one")));

@@ -5,7 +5,6 @@ import io.trireme.config.pki.EncryptionKey;
 import io.trireme.config.store.FixedMembers;
 import io.trireme.store.AnswerSpace;
 import io.trireme.store.Bytes;
-import io.trireme.store.ClusterVersion;
 import io.trireme.store.CompactionOutcome;
 import io.trireme.store.Consistency;
 import io.trireme.store.Members;
@@ -44,7 +43,6 @@ final class TestServers {
     /** The revision up to which each server has erased its files. */
     final Map<String, Revision> erased = new TreeMap<>();
 
-    ClusterVersion version = ClusterVersion.ENCRYPTION;
     String leader = "a";
     long revisionsSkipped;
     boolean diskFull;
@@ -181,11 +179,6 @@ final class TestServers {
             }
             var _ = compact(floor);
             erased.put(name, floor);
-        }
-
-        @Override
-        public ClusterVersion clusterVersion() {
-            return version;
         }
 
         @Override

@@ -196,7 +196,7 @@ final class ClusterWarningsTest {
                         Optional.empty(),
                         "",
                         0,
-                        Optional.empty(),
+                        0,
                         Optional.empty());
         reportArchive(server, Optional.of(offSite), "");
     }

@@ -9,13 +9,10 @@ final class BackupFormat {
     /** Line ends that a transfer as text would change. */
     static final byte[] MAGIC = "TRIREME-BACKUP\r\n".getBytes(StandardCharsets.US_ASCII);
 
-    /** Of a backup without users and roles, so that earlier versions can read it. */
+    /** The first format. Format 2 added users and roles. */
     static final int VERSION_PLAIN = 1;
 
-    /** Of one with users or roles. */
-    static final int VERSION_AUTH = 2;
-
-    /** Of one whose cluster version is above the initial one; a record holds it. */
+    /** Adds the cluster version. Only this format is written. */
     static final int VERSION_CLUSTER = 3;
 
     static final int ORIGIN = 1;

@@ -190,11 +190,10 @@ public final class BackupReader {
 
     /** After the checksum, so that damage is not taken for another version. */
     private void requireSupported(ClusterVersion version) {
-        if (!ClusterVersion.CURRENT.isAtLeast(version)
-                || !version.isAtLeast(ClusterVersion.OLDEST)) {
+        if (!ClusterVersion.CURRENT.isAtLeast(version)) {
             throw refused(
-                    "is a backup of cluster version %s, but this build supports %s to %s"
-                            .formatted(version, ClusterVersion.OLDEST, ClusterVersion.CURRENT));
+                    "is a backup of cluster version %s, but this build supports up to %s"
+                            .formatted(version, ClusterVersion.CURRENT));
         }
     }
 

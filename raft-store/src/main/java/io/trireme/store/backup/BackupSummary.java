@@ -20,16 +20,4 @@ public record BackupSummary(
         long keys,
         long sizeBytes,
         String sha256,
-        ClusterVersion clusterVersion) {
-    /** A backup of the initial cluster version. */
-    public BackupSummary(
-            BackupOrigin origin,
-            Revision revision,
-            Revision floor,
-            long leases,
-            long keys,
-            long sizeBytes,
-            String sha256) {
-        this(origin, revision, floor, leases, keys, sizeBytes, sha256, ClusterVersion.INITIAL);
-    }
-}
+        ClusterVersion clusterVersion) {}

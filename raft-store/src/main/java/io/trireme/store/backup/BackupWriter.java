@@ -52,7 +52,8 @@ public final class BackupWriter {
         this.origin = origin;
         this.revision = revision;
         this.floor = floor;
-        this.version = version;
+        // The content of older data is valid at the oldest version.
+        this.version = version.orOldest();
         this.digested = new DigestOutputStream(target, digest);
         this.out = new DataOutputStream(digested);
     }
@@ -132,15 +133,11 @@ public final class BackupWriter {
     private void writeHead(Map<LeaseId, Long> ttlSeconds, List<AuthRows.SavedRow> auth)
             throws IOException {
         out.write(BackupFormat.MAGIC);
-        boolean initial = version.equals(ClusterVersion.INITIAL);
-        int initialFormat = auth.isEmpty() ? BackupFormat.VERSION_PLAIN : BackupFormat.VERSION_AUTH;
-        out.writeInt(initial ? initialFormat : BackupFormat.VERSION_CLUSTER);
+        out.writeInt(BackupFormat.VERSION_CLUSTER);
         sizeBytes = (long) BackupFormat.MAGIC.length + Integer.BYTES;
         writeOrigin();
-        if (!initial) {
-            begin(BackupFormat.CLUSTER_VERSION, Integer.BYTES);
-            out.writeInt(version.value());
-        }
+        begin(BackupFormat.CLUSTER_VERSION, Integer.BYTES);
+        out.writeInt(version.value());
         var ids = new ArrayList<>(ttlSeconds.keySet());
         ids.sort((one, other) -> Long.compareUnsigned(one.value(), other.value()));
         for (LeaseId id : ids) {

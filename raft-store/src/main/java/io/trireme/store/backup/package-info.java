@@ -4,7 +4,7 @@
  *
  * <pre>
  * 16 bytes      TRIREME-BACKUP\r\n
- *  4 bytes      version of the format: 1; 2 with users or roles; 3 with a cluster version above 1
+ *  4 bytes      version of the format: 3; formats 1 and 2 have no record 6, and format 1 no record 5
  * records       kind (1 byte), size of the rest (4 bytes), the rest:
  *   1 origin    one, the first: cluster, creator, time, revision, compact revision,
  *               confirmed by a quorum

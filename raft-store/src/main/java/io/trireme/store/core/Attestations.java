@@ -47,7 +47,7 @@ public final class Attestations {
         return head.entries() / INTERVAL != (head.entries() - entries) / INTERVAL;
     }
 
-    /** Only release 0.3.0 and older read these rows, but all members must have the same state. */
+    /** Nothing reads these rows, but members of 0.4.0 write them, and all states must agree. */
     static void remember(PendingRows rows, Command.Attest attest) {
         rows.put(
                 RowKeys.attestation(attest.entries(), attest.member()),

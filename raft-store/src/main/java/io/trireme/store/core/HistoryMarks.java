@@ -19,8 +19,8 @@ import java.util.zip.CRC32C;
  * in its term. <b>Rings</b> show that fork: the first has the hash after each recent log entry, and
  * each further ring is 32 times coarser and reaches 32 times further back.
  *
- * <p>The rows are not hashed, and travel in checkpoints. Older builds apply entries without writing
- * them, so a missing row proves a fork only after {@link Tip#completeAfter}.
+ * <p>The rows are not hashed, and travel in checkpoints. Stored data may lack them for its older
+ * entries, so a missing row proves a fork only after {@link Tip#completeAfter}.
  */
 public final class HistoryMarks {
     static final int SLOTS = 4096;
@@ -43,7 +43,8 @@ public final class HistoryMarks {
     private record Tip(
             long entries, long term, long completeAfter, int origin, long epochStart, int logHash) {
         /**
-         * Returns the tip of a state with so many entries, which an older build may have applied.
+         * Returns the tip of a state with so many entries, which may have been applied without
+         * marks.
          */
         static Tip read(RowView rows, long entries) {
             Tip stored = rows.find(TIP).map(Tip::decode).orElse(new Tip(0, 0, 0, 0, 0, 0));

@@ -335,7 +335,7 @@ public final class HealthModel {
         Set<String> excluded = new TreeSet<>();
         Voters all = voters(seen, Stream.concat(own.stream(), peerReports().stream()).toList());
         if (all.canReplace(true) && now >= suspendedUntil) {
-            // An older build has no report that could be relayed around one broken link.
+            // One broken link must not exclude a peer, so the other members must miss it too.
             peers.keySet().stream()
                     .filter(peer -> isSilent(peer) && othersCannotReach(peer))
                     .forEach(excluded::add);

@@ -137,7 +137,7 @@ final class RaftMember implements AutoCloseable {
                 RpcParts.of(
                         config,
                         storeMetrics,
-                        folder::clusterVersion,
+                        () -> folder.clusterVersion().orOldest(),
                         folder.isFounder(),
                         histories);
         AutoCloseable metrics = RatisMetrics.attach(config.self(), storeMetrics);

@@ -308,9 +308,29 @@ public final class RatisStore implements Store {
                 throw new StoreException.Unavailable(
                         "this member lags behind: entry " + index + " is not applied yet");
             }
+            awaitConversion();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StoreException.Unavailable("interrupted while waiting to read", e);
+        }
+    }
+
+    private boolean isConverted() {
+        return folder.clusterVersion().isAtLeast(ClusterVersion.OLDEST);
+    }
+
+    /** Callers may rely on the oldest version, so they wait until {@link VersionUpgrade} has it. */
+    private void awaitConversion() throws InterruptedException {
+        if (isConverted()) {
+            return;
+        }
+        long deadline = System.nanoTime() + config.timeouts().request().toNanos();
+        for (long index = applied.value(); !isConverted(); index = applied.value()) {
+            if (!applied.await(index + 1, deadline - System.nanoTime())) {
+                throw new StoreException.Unavailable(
+                        "the stored cluster version %s is not raised to %s yet"
+                                .formatted(folder.clusterVersion(), ClusterVersion.OLDEST));
+            }
         }
     }
 
@@ -361,10 +381,6 @@ public final class RatisStore implements Store {
     @Override
     public void erase(Revision floor) {
         awaitLinearizable();
-        if (!clusterVersion().isAtLeast(ClusterVersion.ENCRYPTION)) {
-            throw new StoreException.Unavailable(
-                    "erasing needs cluster version " + ClusterVersion.ENCRYPTION);
-        }
         if (floor.isAfter(own.head().revision())) {
             throw new IllegalArgumentException("revision " + floor + " does not exist yet");
         }
@@ -385,6 +401,9 @@ public final class RatisStore implements Store {
 
     private CommandOutcome propose(Command command) {
         serving.require();
+        if (!isConverted()) {
+            awaitLinearizable();
+        }
         try (var _ = commits.time()) {
             return submit(command).requireAnswer();
         }
@@ -484,7 +503,7 @@ public final class RatisStore implements Store {
 
     @Override
     public ClusterVersion clusterVersion() {
-        return folder.clusterVersion();
+        return folder.clusterVersion().orOldest();
     }
 
     @Override

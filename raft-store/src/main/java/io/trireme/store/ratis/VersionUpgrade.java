@@ -12,12 +12,15 @@ import io.trireme.store.core.CommandOutcome;
 import io.trireme.store.ratis.membership.VersionPlan;
 import io.trireme.store.ratis.transport.MemberVersion;
 
+import org.apache.ratis.protocol.RaftPeerId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -27,6 +30,8 @@ import java.util.function.Supplier;
 /**
  * Raises the cluster version, on the leader. Every member is asked right before the command is
  * proposed, since any of them may have been rolled back, and the membership is frozen meanwhile.
+ *
+ * <p>The exception is the {@link #convert conversion} of data below {@link ClusterVersion#OLDEST}.
  */
 final class VersionUpgrade {
     private static final Logger LOG = LoggerFactory.getLogger(VersionUpgrade.class);
@@ -35,6 +40,9 @@ final class VersionUpgrade {
     private final Supplier<ClusterVersion> version;
     private final Function<Command, CommandOutcome> proposer;
     private volatile BooleanSupplier held = () -> false;
+
+    /** Used by the loop's thread alone. */
+    private boolean conversionBlocked;
 
     VersionUpgrade(
             RaftMember member,
@@ -53,6 +61,7 @@ final class VersionUpgrade {
                 VersionPlan.PAUSE_MIN,
                 () -> {
                     raiseIfDue(self);
+                    convert();
                     return VersionPlan.findPause(
                                     version.get(), Duration.ofNanos(System.nanoTime() - started))
                             .orElse(Step.LAST);
@@ -75,12 +84,65 @@ final class VersionUpgrade {
             }
             List<Member> members = member.members().all();
             VersionPlan plan = askAll(members);
-            if (plan.isDue(version.get()) && !held.getAsBoolean()) {
+            if (plan.isDue(version.get()) && (plan.isNew() || !held.getAsBoolean())) {
                 raise(members, plan.target());
             }
         } catch (IOException | StoreException e) {
             LOG.atDebug().setCause(e).log("cluster version not raised; will retry");
         }
+    }
+
+    /**
+     * Raises older data, and the empty state of a new cluster, to {@link ClusterVersion#OLDEST}. It
+     * goes through the log, so that members of either build keep the same state. The store serves
+     * nothing before, so it ignores holds and delays, and needs only a quorum: every build that may
+     * run beside this one supports that version.
+     */
+    private void convert() {
+        if (version.get().isAtLeast(ClusterVersion.OLDEST)) {
+            return;
+        }
+        try {
+            Optional<String> leader = member.channel().leader().map(RaftPeerId::toString);
+            if (leader.isEmpty()) {
+                return;
+            }
+            List<Member> voters =
+                    member.members().all().stream().filter(one -> !one.learner()).toList();
+            var plan = new VersionPlan(askResponding(voters));
+            // A leader of 0.4.0 can run at the old version, so its followers must propose.
+            MemberVersion leaders = plan.members().get(leader.get());
+            if (!member.leadership().leads()
+                    && leaders != null
+                    && leaders.oldest().isAtLeast(ClusterVersion.OLDEST)) {
+                return;
+            }
+            if (plan.hasQuorumFor(
+                    ClusterVersion.OLDEST, voters.stream().map(Member::id).toList())) {
+                var _ = propose(ClusterVersion.OLDEST);
+            } else if (!conversionBlocked) {
+                conversionBlocked = true;
+                LOG.atWarn()
+                        .addKeyValue("version", version.get())
+                        .addKeyValue("responding", plan.members().keySet())
+                        .log(
+                                "the stored cluster version is too low to serve; waiting until a majority of the servers runs release 0.4.0 or later");
+            }
+        } catch (IOException | StoreException e) {
+            LOG.atDebug().setCause(e).log("stored data not converted; will retry");
+        }
+    }
+
+    private SortedMap<String, MemberVersion> askResponding(List<Member> members) {
+        var reports = new TreeMap<String, MemberVersion>();
+        for (Member one : members) {
+            try {
+                reports.put(one.id(), member.versions().ask(one.id(), one.address()));
+            } catch (IOException e) {
+                LOG.atDebug().addKeyValue("member", one.id()).setCause(e).log("version is unknown");
+            }
+        }
+        return reports;
     }
 
     /** Raises the version without waiting for it to be due. */

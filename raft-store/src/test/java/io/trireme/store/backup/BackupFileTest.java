@@ -260,7 +260,7 @@ class BackupFileTest {
         int header = 1 + Integer.BYTES;
         buffer.putInt(FIRST_RECORD_AT + header + buffer.getInt(FIRST_RECORD_AT + 1) + header, 99);
         assertRefused(
-                "is a backup of cluster version 99, but this build supports 1 to 4",
+                "is a backup of cluster version 99, but this build supports up to 4",
                 resealed(content),
                 "cluster version 99");
     }

@@ -1,11 +1,12 @@
 package io.trireme.store.ratis;
 
 import static io.trireme.store.ClusterVersion.CURRENT;
-import static io.trireme.store.ClusterVersion.INITIAL;
+import static io.trireme.store.ClusterVersion.OLDEST;
 import static io.trireme.store.ratis.MembershipAssertions.assertChanged;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,13 +14,10 @@ import io.trireme.store.Backup;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.Revision;
 import io.trireme.store.VersionOutcome;
-import io.trireme.store.backup.BackupOrigin;
 import io.trireme.store.backup.BackupReader;
-import io.trireme.store.backup.BackupWriter;
-import io.trireme.store.core.RowView;
-import io.trireme.store.memory.InMemoryRows;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.config.StoreUpkeep;
+import io.trireme.store.ratis.files.DataFolder;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,21 +48,48 @@ class ClusterVersionIT {
     }
 
     @Test
+    void aNewClusterServesWithoutItsLastFounderAndIsRaisedOnceThatStarts() throws IOException {
+        try (var group = group(Optional.empty(), 3)) {
+            group.ids().subList(0, 2).forEach(id -> group.open(id).holdVersionWhile(() -> true));
+            String leader = group.awaitLeader();
+            awaitServing(group.store(leader));
+            assertEquals("trireme-store 6", format(group, leader));
+
+            group.open(group.ids().getLast());
+
+            awaitCurrent(group);
+        }
+    }
+
+    @Test
+    void aFounderOfAnEarlierBuildDoesNotCountAsOne() throws IOException {
+        try (var group = group(Optional.empty(), 1)) {
+            var folder = DataFolder.open(group.config(group.ids().getFirst()));
+            folder.markFounder();
+            assertTrue(folder.isFounder());
+
+            Files.writeString(
+                    group.dataFolder(group.ids().getFirst()).resolve("founder"),
+                    "this member founded its cluster\n");
+
+            assertFalse(folder.isFounder());
+        }
+    }
+
+    @Test
     void aHeldVersionIsRaisedOnRequestOnceEveryMemberResponds() throws IOException {
-        try (var group = restored(Optional.empty(), 3, initialBackup())) {
+        try (var group = restored(Optional.empty(), 3, oldBackup())) {
             String follower = group.follower();
             RatisStore leader = group.store(group.awaitLeader());
-            await().atMost(Duration.ofMinutes(1))
-                    .ignoreExceptions()
-                    .until(() -> leader.currentRevision() != null);
-            assertEquals("trireme-store 4", format(group, follower));
-            assertEquals(INITIAL, backupVersion(leader));
+            awaitServing(group.store(follower));
+            assertEquals("trireme-store 6", format(group, follower));
+            assertEquals(OLDEST, backupVersion(leader));
             assertInstanceOf(
                     VersionOutcome.Rejected.class, group.store(follower).raiseClusterVersion());
 
             group.close(follower);
             awaitOutcome(group, "the version of member " + follower + " is unknown");
-            assertEquals(INITIAL, leader.clusterVersion());
+            assertEquals(OLDEST, leader.clusterVersion());
 
             group.open(follower).reportTrialWhile(() -> true);
 
@@ -83,14 +108,14 @@ class ClusterVersionIT {
 
     @Test
     void anUpgradedClusterRaisesItsVersionAfterTheDelay() throws IOException {
-        try (var group = restored(Optional.of(Duration.ofMillis(200)), 1, initialBackup())) {
+        try (var group = restored(Optional.of(Duration.ofMillis(200)), 1, oldBackup())) {
             awaitCurrent(group);
         }
     }
 
     @Test
     void aDueVersionStaysWhileItIsHeld() throws IOException {
-        try (var group = restored(Optional.of(Duration.ZERO), 3, initialBackup(), 2)) {
+        try (var group = restored(Optional.of(Duration.ZERO), 3, oldBackup(), 2)) {
             var held = new AtomicBoolean(true);
             var asked = new AtomicInteger();
             BooleanSupplier hold = () -> asked.incrementAndGet() > 0 && held.get();
@@ -100,23 +125,19 @@ class ClusterVersionIT {
             group.open(group.ids().getLast()).holdVersionWhile(hold);
 
             await().atMost(Duration.ofMinutes(1)).until(() -> asked.get() >= 3);
-            assertEquals(INITIAL, first.clusterVersion());
+            awaitServing(first);
+            assertEquals(OLDEST, backupVersion(first));
             held.set(false);
             awaitCurrent(group);
         }
     }
 
     @Test
-    void aRestoredAndARecoveredClusterKeepTheVersion() throws IOException {
-        Path fixture = directory.resolve("fixture");
-        try (var content = getClass().getResourceAsStream("/formats/cluster-version-2.backup")) {
-            Files.copy(content, fixture);
-        }
-        var second = new ClusterVersion(2);
-        try (var group = restored(Optional.empty(), 1, fixture)) {
+    void olderDataIsRaisedBeforeTheFirstReadAndARecoveryKeepsTheVersion() throws IOException {
+        try (var group = restored(Optional.empty(), 1, oldBackup())) {
             String id = group.ids().getFirst();
-            assertEquals(second, group.store(id).clusterVersion());
-            assertEquals("trireme-store 5", format(group, id));
+            awaitServing(group.store(id));
+            assertEquals("trireme-store 6", format(group, id));
             group.close(id);
             try (var survivor = SurvivingMember.open(group.dataFolder(id))) {
                 var recovered =
@@ -124,7 +145,7 @@ class ClusterVersionIT {
                                 directory.resolve("scratch"),
                                 directory.resolve("recovered"),
                                 Instant.EPOCH);
-                assertEquals(second, recovered.backup().clusterVersion());
+                assertEquals(OLDEST, recovered.backup().clusterVersion());
                 assertTrue(recovered.backup().keys() > 0);
             }
         }
@@ -152,12 +173,11 @@ class ClusterVersionIT {
         return group;
     }
 
-    /** Members that are restored from it are like those of an upgraded cluster. */
-    private Path initialBackup() throws IOException {
-        Path file = directory.resolve("initial");
-        try (var out = Files.newOutputStream(file);
-                RowView empty = new InMemoryRows().view()) {
-            BackupWriter.write(empty, new BackupOrigin("old", "old", Instant.EPOCH, true), out);
+    /** Members that are restored from it have version 2, and are no founders. */
+    private Path oldBackup() throws IOException {
+        Path file = directory.resolve("old");
+        try (var content = getClass().getResourceAsStream("/formats/cluster-version-2.backup")) {
+            Files.copy(content, file);
         }
         return file;
     }
@@ -168,6 +188,13 @@ class ClusterVersionIT {
             Files.copy(backup.content(), file);
         }
         return BackupReader.verify(file).clusterVersion();
+    }
+
+    private static void awaitServing(RatisStore store) {
+        await().atMost(Duration.ofMinutes(1))
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptions()
+                .until(() -> store.currentRevision() != null);
     }
 
     private static void awaitOutcome(TestGroup group, String text) {

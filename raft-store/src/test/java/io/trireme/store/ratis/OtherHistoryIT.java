@@ -143,7 +143,7 @@ class OtherHistoryIT {
         assertThirdStaysStoppedWithItsData();
     }
 
-    /** A leader of an older build compares no histories. */
+    /** The terms alone show the conflict, without a comparison of histories. */
     @Test
     void leaderWithAnotherEntryAtAnAppliedIndexStopsTheMember() throws IOException {
         StoreConfig config = group.config(third);

@@ -95,7 +95,10 @@ final class PeerParserFuzzTest implements FuzzSuite {
                         RaftPeerId.valueOf("s2"),
                         1000);
         return List.of(
-                frame(Calls.VERSION.reply(), MemberVersion.FIRST_RELEASE),
+                frame(
+                        Calls.VERSION.reply(),
+                        new MemberVersion(
+                                ClusterVersion.OLDEST, ClusterVersion.CURRENT, true, false, false)),
                 frame(
                         ReadIndexResponse.CALL.reply(),
                         new ReadIndexResponse(1, true, 2, List.of(Set.of("s1")))),

@@ -28,7 +28,7 @@ final class ArchivePurgeTest {
                         Optional.empty(),
                         "",
                         purgedOffSite,
-                        Optional.empty(),
+                        0,
                         Optional.empty());
         return new ArchiveStatus(
                 off,

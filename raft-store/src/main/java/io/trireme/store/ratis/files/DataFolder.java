@@ -1,5 +1,7 @@
 package io.trireme.store.ratis.files;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.ratis.config.StoreConfig;
 
@@ -12,6 +14,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +36,8 @@ public final class DataFolder {
     private static final String REMOVED = "removed";
     private static final String RETIRED = "retired";
     private static final String FOUNDER = "founder";
+    private static final String FOUNDED =
+            "this member founded its cluster with a build of version " + ClusterVersion.CURRENT;
 
     private final Path root;
     private volatile ClusterVersion version = ClusterVersion.INITIAL;
@@ -158,11 +163,18 @@ public final class DataFolder {
     }
 
     public void markFounder() {
-        mark(FOUNDER, "this member founded its cluster");
+        mark(FOUNDER, FOUNDED);
     }
 
+    /** Whether the member founded its cluster, and has had no upgrade to a newer version since. */
     public boolean isFounder() {
-        return Files.exists(root.resolve(FOUNDER));
+        try {
+            return Files.exists(file(FOUNDER))
+                    && Arrays.equals(
+                            Files.readAllBytes(file(FOUNDER)), (FOUNDED + "\n").getBytes(UTF_8));
+        } catch (IOException e) {
+            throw new DataFolderException(file(FOUNDER) + " cannot be read: " + e, e);
+        }
     }
 
     public Path raft() {

@@ -14,7 +14,7 @@ final class DataFormat {
     private static final String PREFIX = "trireme-store ";
     private static final Pattern LINE = Pattern.compile(PREFIX + "([0-9]{1,9})");
 
-    /** Formats 1 to 3 precede the first release. */
+    /** Format 4 is cluster version 1. Lower formats were never released. */
     private static final int OFFSET = 3;
 
     private DataFormat() {}
@@ -31,18 +31,13 @@ final class DataFormat {
     }
 
     /**
-     * @throws DataFolderException if this build cannot run at that version
+     * @throws DataFolderException if this build is too old for that version
      */
     static void requireSupported(ClusterVersion version, DataFolder folder) {
         if (!ClusterVersion.CURRENT.isAtLeast(version)) {
             throw new DataFolderException(
                     "this server is too old: data directory %s has cluster version %s, and this build supports up to %s; install the build that the other servers run"
                             .formatted(folder, version, ClusterVersion.CURRENT));
-        }
-        if (!version.isAtLeast(ClusterVersion.OLDEST)) {
-            throw new DataFolderException(
-                    "this server is too new: data directory %s has cluster version %s, and this build needs at least %s; finish the upgrade to an earlier release first"
-                            .formatted(folder, version, ClusterVersion.OLDEST));
         }
     }
 }

@@ -9,7 +9,7 @@ import java.util.function.LongFunction;
 
 /**
  * A follower's check of Leader Completeness (Raft §5.4.3), which holds only while no majority loses
- * its log. It needs no help from the leader, so it also works with one of an older build.
+ * its log. It needs no help from the leader.
  */
 public final class AppliedEntries {
     private AppliedEntries() {}

@@ -75,15 +75,7 @@ final class HistoryExchange {
     }
 
     Peer ask(PeerClient client, String id, String address, Duration limit) throws IOException {
-        HistoryMessage reply;
-        try {
-            reply = client.call(address, Calls.HISTORY, message(Match.UNKNOWN), limit);
-        } catch (IOException e) {
-            if (Calls.HISTORY.isUnknownTo(e)) {
-                return Peer.UNKNOWN;
-            }
-            throw e;
-        }
+        HistoryMessage reply = client.call(address, Calls.HISTORY, message(Match.UNKNOWN), limit);
         Peer peer = judge(id, reply);
         if (peer == Peer.FORKED && !isFork(reply.match())) {
             tellOfFork(client, address);

@@ -6,7 +6,6 @@ import io.trireme.store.Members.Member;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.leader.ReadIndexResponse;
 import io.trireme.store.ratis.transport.Calls;
-import io.trireme.store.ratis.transport.MemberVersion;
 import io.trireme.store.ratis.transport.PeerClient;
 import io.trireme.store.ratis.transport.PeerProtocol;
 import io.trireme.store.ratis.transport.PeerTls;
@@ -38,9 +37,9 @@ public final class PeerReports implements AutoCloseable {
     public record Report(Bytes body) implements Response {}
 
     /**
-     * The Raft state of a member that has no report: it is too old, starting or stopping.
+     * The Raft state of a member that has no report: it is starting or stopping.
      *
-     * @param version the highest cluster version that it supports, as far as it matters here
+     * @param version the cluster's, which the member supports
      */
     public record RaftOnly(ClusterVersion version, long term, boolean leads, long committed)
             implements Response {}
@@ -62,35 +61,17 @@ public final class PeerReports implements AutoCloseable {
     }
 
     /**
-     * Asks a member. One of the first release gets only calls that it already gets from the leader
-     * or for reads.
+     * Asks a member.
      *
-     * @param limit for each of up to three calls
+     * @param limit for each of up to two calls
      */
     public Response ask(Member member, Bytes request, Duration limit) throws IOException {
-        ClusterVersion version = cluster.get();
-        if (!version.isAtLeast(ClusterVersion.REPORTS)) {
-            version = version(member, limit);
-        }
-        if (version.isAtLeast(ClusterVersion.REPORTS)) {
-            Bytes report = peers.call(member.address(), Calls.REPORT, request, limit);
-            if (!report.isEmpty()) {
-                return new Report(report);
-            }
+        Bytes report = peers.call(member.address(), Calls.REPORT, request, limit);
+        if (!report.isEmpty()) {
+            return new Report(report);
         }
         var raft = peers.call(member.address(), ReadIndexResponse.CALL, head(member), limit);
-        return new RaftOnly(version, raft.term(), raft.leads(), raft.committed());
-    }
-
-    private ClusterVersion version(Member member, Duration limit) throws IOException {
-        try {
-            return peers.call(member.address(), Calls.VERSION, member.id(), limit).newest();
-        } catch (IOException e) {
-            if (Calls.VERSION.isUnknownTo(e)) {
-                return MemberVersion.FIRST_RELEASE.newest();
-            }
-            throw e;
-        }
+        return new RaftOnly(cluster.get(), raft.term(), raft.leads(), raft.committed());
     }
 
     private RaftRpcRequestProto head(Member member) {

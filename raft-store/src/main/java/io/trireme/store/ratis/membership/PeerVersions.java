@@ -62,19 +62,11 @@ public final class PeerVersions {
         trial = condition;
     }
 
-    /** Asks once. The first release rejects the call and keeps the connection. */
+    /** Asks once. */
     public MemberVersion ask(String id, String address) throws IOException {
-        if (id.equals(config.self())) {
-            return report(id);
-        }
-        try {
-            return peers.call(address, Calls.VERSION, id, config.timeouts().attempt());
-        } catch (IOException e) {
-            if (Calls.VERSION.isUnknownTo(e)) {
-                return MemberVersion.FIRST_RELEASE;
-            }
-            throw e;
-        }
+        return id.equals(config.self())
+                ? report(id)
+                : peers.call(address, Calls.VERSION, id, config.timeouts().attempt());
     }
 
     /**

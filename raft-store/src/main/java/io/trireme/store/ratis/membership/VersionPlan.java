@@ -44,17 +44,25 @@ public record VersionPlan(SortedMap<String, MemberVersion> members) {
                 .orElseThrow();
     }
 
-    /**
-     * Whether to raise it without an operator. A new cluster has no build to roll back to. Founders
-     * stay founders, so a cluster counts as new only until its first raise.
-     */
+    /** Whether to raise it without an operator. */
     public boolean isDue(ClusterVersion cluster) {
-        boolean isNew =
-                cluster.equals(ClusterVersion.INITIAL)
-                        && members.values().stream().allMatch(MemberVersion::founder);
         return !cluster.isAtLeast(target())
                 && onTrial().isEmpty()
-                && (isNew || members.values().stream().allMatch(MemberVersion::settled));
+                && (isNew() || members.values().stream().allMatch(MemberVersion::settled));
+    }
+
+    /** Whether the cluster was never upgraded, so that it has no build to roll back to. */
+    public boolean isNew() {
+        return members.values().stream().allMatch(MemberVersion::founder);
+    }
+
+    /**
+     * Whether a majority of the voters is known to support a version. Members that did not respond
+     * may be missing from the reports.
+     */
+    public boolean hasQuorumFor(ClusterVersion version, List<String> voters) {
+        List<String> able = names(member -> member.newest().isAtLeast(version));
+        return 2 * voters.stream().filter(able::contains).count() > voters.size();
     }
 
     /** The members that do not support a version. */

@@ -13,8 +13,8 @@ import java.util.function.LongSupplier;
 /** The peers whose state or history differed when it was last compared. Thread-safe. */
 public final class DifferingPeers {
     /**
-     * Long enough to depose a leader. A hash in the log may be older than its member's repair. For
-     * release 0.3.0 only later entries show that, and a member that rejects the leader gets none.
+     * Long enough to depose a leader. A hash in the log may be older than its member's repair, so
+     * the exclusion expires.
      */
     static final Duration HASH_EXCLUSION = Duration.ofSeconds(30);
 

@@ -85,9 +85,6 @@ final class PeerProbes implements AutoCloseable {
             if (cause == null && response.sender().equals(peer)) {
                 model.probeSucceeded(peer, millis);
                 model.received(peer, response.reports());
-            } else if (cause instanceof IOException e && Calls.HEALTH.isUnknownTo(e)) {
-                // An older build is reachable, and has no report.
-                model.probeSucceeded(peer, millis);
             } else {
                 model.probeFailed(peer, !isSilence(cause));
             }

@@ -15,12 +15,7 @@ public record Call<Q, A>(int kind, Codec<Q> request, Codec<A> reply) {
         }
     }
 
-    /** Whether a failure says that the peer's build does not have this call. */
-    public boolean isUnknownTo(IOException failure) {
-        return String.valueOf(failure.getMessage()).endsWith(unknown(kind));
-    }
-
-    /** The text is part of the protocol: all releases send it. */
+    /** The error for a call that this build lacks. The connection stays open. */
     static String unknown(int kind) {
         return "this version knows no call of kind " + kind;
     }

@@ -138,14 +138,14 @@ public final class Calls {
             new Call<>(
                     12, Codec.of(Bytes::array, Bytes::wrap), Codec.of(Bytes::array, Bytes::wrap));
 
-    /** A health probe. Older builds reject it and keep the connection (decision 0041). */
+    /** A health probe (decision 0041). */
     public static final Call<HealthMessage, HealthMessage> HEALTH =
             new Call<>(
                     13,
                     Codec.of(HealthMessage::encode, HealthMessage::decode),
                     Codec.of(HealthMessage::encode, HealthMessage::decode));
 
-    /** A comparison of histories, also between clusters. Older builds reject it (decision 0060). */
+    /** A comparison of histories, also between clusters (decision 0060). */
     public static final Call<HistoryMessage, HistoryMessage> HISTORY =
             new Call<>(
                     14,

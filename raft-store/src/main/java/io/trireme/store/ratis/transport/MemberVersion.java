@@ -12,7 +12,7 @@ import java.util.Optional;
  *
  * @param settled whether it has run for as long as its configuration demands before the version is
  *     raised automatically
- * @param founder whether it founded the cluster with a build that knows cluster versions
+ * @param founder whether it founded the cluster with a build of the same {@code newest} version
  * @param trial whether it may still return to an older build by itself
  */
 public record MemberVersion(
@@ -21,13 +21,6 @@ public record MemberVersion(
         boolean settled,
         boolean founder,
         boolean trial) {
-    /** A member of the first release, which does not know {@link Calls#VERSION}. */
-    public static final MemberVersion FIRST_RELEASE =
-            new MemberVersion(ClusterVersion.INITIAL, ClusterVersion.INITIAL, false, false, false);
-
-    /** The length of a report of release 0.2.0. */
-    private static final int BYTES_WITHOUT_TRIAL = 2 * Long.BYTES + 2;
-
     /** Why this member cannot run in a cluster of that version; empty if it can. */
     public Optional<String> findMismatch(ClusterVersion cluster) {
         if (!newest.isAtLeast(cluster)) {
@@ -62,6 +55,6 @@ public record MemberVersion(
                 new ClusterVersion(Math.toIntExact(in.readLong())),
                 in.readByte() != 0,
                 in.readByte() != 0,
-                bytes.length > BYTES_WITHOUT_TRIAL && in.readByte() != 0);
+                in.readByte() != 0);
     }
 }

@@ -12,7 +12,6 @@ import io.trireme.store.ratis.TestGroup;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.transport.Calls;
-import io.trireme.store.ratis.transport.MemberVersion;
 import io.trireme.store.ratis.transport.PeerServer;
 import io.trireme.store.ratis.transport.PeerTls;
 import io.trireme.store.ratis.transport.Routes;
@@ -25,18 +24,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 
-/** Asks a peer in a cluster of version 1. */
 final class PeerReportsTest {
     /** Term 7, leader, entry 90 committed, no voters. */
     private static final Bytes STANDING =
             new ByteWriter(32).writeLong(7).writeByte(1).writeLong(90).writeSize(0).toBytes();
 
     @TempDir Path directory;
-    private final AtomicInteger requests = new AtomicInteger();
 
-    private PeerReports.Response ask(boolean upgraded, Bytes report) throws IOException {
+    private PeerReports.Response ask(Bytes report) throws IOException {
         var group = new TestGroup(directory, StoreLimits.DEFAULT, 1);
         String id = group.ids().getFirst();
         StoreConfig config = group.config(id);
@@ -46,8 +42,8 @@ final class PeerReportsTest {
                                 NetUtils.createSocketAddr(group.address(id)),
                                 tls,
                                 1 << 20,
-                                () -> routes(upgraded, report));
-                var reports = new PeerReports(config, tls, () -> ClusterVersion.INITIAL)) {
+                                () -> routes(report));
+                var reports = new PeerReports(config, tls, () -> ClusterVersion.OLDEST)) {
             return reports.ask(
                     new Member(id, group.address(id), Optional.empty(), false),
                     Bytes.EMPTY,
@@ -55,39 +51,20 @@ final class PeerReportsTest {
         }
     }
 
-    private Routes routes(boolean upgraded, Bytes report) {
-        var routes =
-                new Routes(() -> {})
-                        .add(Calls.STANDING, _ -> completedFuture(STANDING))
-                        .add(
-                                Calls.REPORT,
-                                _ -> {
-                                    requests.incrementAndGet();
-                                    return completedFuture(report);
-                                });
-        var version =
-                new MemberVersion(
-                        ClusterVersion.OLDEST, ClusterVersion.REPORTS, false, false, false);
-        return upgraded ? routes.add(Calls.VERSION, _ -> completedFuture(version)) : routes;
+    private static Routes routes(Bytes report) {
+        return new Routes(() -> {})
+                .add(Calls.STANDING, _ -> completedFuture(STANDING))
+                .add(Calls.REPORT, _ -> completedFuture(report));
     }
 
     @Test
-    void firstReleaseIsAskedOnlyForItsRaftState() throws IOException {
-        assertEquals(
-                new PeerReports.RaftOnly(ClusterVersion.INITIAL, 7, true, 90),
-                ask(false, Bytes.utf8("report")));
-        assertEquals(0, requests.get());
-    }
-
-    @Test
-    void upgradedMemberReportsBeforeTheClusterVersionIsRaised() throws IOException {
-        assertEquals(new PeerReports.Report(Bytes.utf8("report")), ask(true, Bytes.utf8("report")));
+    void memberGivesItsReport() throws IOException {
+        assertEquals(new PeerReports.Report(Bytes.utf8("report")), ask(Bytes.utf8("report")));
     }
 
     @Test
     void memberThatIsStartingGivesItsRaftState() throws IOException {
         assertEquals(
-                new PeerReports.RaftOnly(ClusterVersion.REPORTS, 7, true, 90),
-                ask(true, Bytes.EMPTY));
+                new PeerReports.RaftOnly(ClusterVersion.OLDEST, 7, true, 90), ask(Bytes.EMPTY));
     }
 }
