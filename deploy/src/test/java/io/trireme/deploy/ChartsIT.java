@@ -54,7 +54,7 @@ final class ChartsIT {
     @BeforeAll
     static void start() throws IOException {
         cluster.start(directory, 1);
-        cluster.load(Path.of("src/test/resources/formats/charts-0.4.0.txt"));
+        cluster.load(Path.of("src/test/resources/released/0.4.0/charts.txt"));
         eventually().until(() -> cluster.exists(maps("stored") + "notes"));
     }
 

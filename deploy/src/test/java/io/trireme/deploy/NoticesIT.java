@@ -27,9 +27,10 @@ final class NoticesIT {
                         .map(name -> name.group(1).replace("*", ".*"))
                         .collect(Collectors.joining("|", "(", ")-\\d.*"));
         var own =
-                Surface.artifacts(Path.of("..")).stream()
-                        .map(id ->
-                                id.replaceFirst(".*:", "") + "-" + TriremeRelease.VERSION + ".jar")
+                Pattern.compile("<module>(.+)</module>")
+                        .matcher(Files.readString(Path.of("../pom.xml")))
+                        .results()
+                        .map(module -> module.group(1) + "-" + TriremeRelease.VERSION + ".jar")
                         .toList();
         try (var jars = Files.list(LIB)) {
             assertEquals(

@@ -59,7 +59,7 @@ final class PrepareCommandTest {
 
     @Test
     void fileOfRelease040IsReadUnchanged() throws Exception {
-        Path released = Path.of("src/test/resources/prepared-0.4.0/server.secrets");
+        Path released = Path.of("src/test/resources/released/0.4.0/prepared/server.secrets");
         assertEquals(Files.readString(released).strip(), PreparedSecrets.read(released).text());
     }
 

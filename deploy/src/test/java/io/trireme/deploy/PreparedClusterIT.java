@@ -100,7 +100,7 @@ final class PreparedClusterIT {
 
     @Test
     void filesOfRelease040StillJoin() throws Exception {
-        Path files = Path.of("src/test/resources/prepared-0.4.0");
+        Path files = Path.of("src/test/resources/released/0.4.0/prepared");
         var secrets = PreparedSecrets.read(files.resolve("server.secrets"));
         found(secrets);
 

@@ -78,7 +78,7 @@ final class PreparedSecretsIT {
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             machines = booted;
             Files.copy(
-                    Path.of("../deploy/src/test/resources/prepared-0.4.0/server.secrets"),
+                    Path.of("../deploy/src/test/resources/released/0.4.0/prepared/server.secrets"),
                     machines.directory().resolve("server.secrets"));
             String init =
                     "trireme init --no-agent --secrets-file=server.secrets --server-addresses="
