@@ -282,20 +282,21 @@ final class ReleasedDataIT {
                     pki.resolve("encryption.key"),
                     Files.readAllBytes(stored.resolve("encryption.key")));
         }
+        var overrides = new ArrayList<String>();
+        overrides.add("--cluster-id=" + released.requireText("cluster-id"));
+        overrides.add("--data-dir=" + data);
         if (release.equals(LAST)) {
+            overrides.add("--archive-url=" + stored.resolve("off-site"));
+            Files.write(
+                    pki.resolve("recovery.key"),
+                    Files.readAllBytes(stored.resolve("recovery.key")));
             try (var markers = Files.list(stored.resolve("markers"))) {
                 for (Path marker : markers.toList()) {
                     Files.copy(marker, pki.resolve(marker.getFileName()));
                 }
             }
         }
-        var loaded =
-                new ConfigSource(
-                                cluster.configurationFile("server-1"),
-                                List.of(
-                                        "--cluster-id=" + released.requireText("cluster-id"),
-                                        "--data-dir=" + data))
-                        .load();
+        var loaded = new ConfigSource(cluster.configurationFile("server-1"), overrides).load();
         if (release.equals(LAST)) {
             assertTrue(new Founding(loaded.config()).hasHappened());
             assertEquals("5", loaded.cluster().entries().get("backup-retention").value());

@@ -1,5 +1,6 @@
 package io.trireme.node.agent;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.api.pem.Pem;
@@ -19,12 +20,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Signature;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 
 /** An upgraded agent must find all that it needs to start without a token and without a server. */
 @ParameterizedClass
-@ValueSource(strings = {"0.2.0", "0.3.0"})
+@ValueSource(strings = {"0.2.0", "0.3.0", "0.4.0"})
 final class ReleasedAgentDirectoryTest {
     @Parameter String release;
 
@@ -70,6 +72,15 @@ final class ReleasedAgentDirectoryTest {
         assertTrue(
                 ApiServers.load(List.of(), directory, new Random(1))
                         .hasAddress(InetAddress.ofLiteral("172.30.0.11")));
+    }
+
+    @Test
+    void followedHistoryIsReadUnchangedWhereItWasRecorded() throws IOException {
+        assertEquals(
+                directory.find(FollowedHistory.FILE, HexFormat.of()::formatHex),
+                directory
+                        .find(FollowedHistory.FILE, FollowedHistory::parse)
+                        .map(history -> HexFormat.of().formatHex(history.bytes())));
     }
 
     private static boolean keyMatches(Credential credential) throws GeneralSecurityException {

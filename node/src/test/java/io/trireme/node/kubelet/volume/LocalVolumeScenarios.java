@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -72,6 +73,51 @@ final class LocalVolumeScenarios implements AutoCloseable {
         assertEquals(List.of(), node.mounts());
         assertEquals(Set.of(), node.volumes.podsOnDisk());
         assertEquals("kept", Files.readString(data.resolve("f")));
+    }
+
+    public void podOfTheLastReleaseKeepsItsVolumes() throws Exception {
+        commands.run(
+                "tar",
+                "-xzf",
+                "src/test/resources/released/0.4.0/volumes.tar.gz",
+                "-C",
+                root.toString());
+        Path directory = only(root.resolve("trireme/kubelet/pods"));
+        Path volume = only(root.resolve("trireme-volumes"));
+        String uid = directory.getFileName().toString();
+        Files.move(directory, Files.createDirectories(node.kubelet.resolve("pods")).resolve(uid));
+        bindLocal(volume.getFileName().toString(), volume, "");
+        node.add(
+                ConfigMap.class,
+                "`metadata`:{`namespace`:`ns`,`name`:`settings`},`data`:{`greeting`:`hello`}");
+        Pod pod =
+                FakeNode.pod(
+                        uid,
+                        """
+                        `containers`:[{`name`:`main`,`volumeMounts`:[{`name`:`data`,`mountPath`:`/data`},
+                          {`name`:`scratch`,`mountPath`:`/scratch`},{`name`:`settings`,`mountPath`:`/settings`}]}],
+                        `volumes`:[{`name`:`data`,`persistentVolumeClaim`:{`claimName`:`%s`}},
+                          {`name`:`scratch`,`emptyDir`:{}},{`name`:`settings`,`configMap`:{`name`:`settings`}}]
+                        """
+                                .formatted(volume.getFileName()));
+        node.restartAgent();
+        assertEquals(Set.of(uid), node.volumes.podsOnDisk());
+
+        node.awaitSetUp(pod);
+
+        var mounts = node.volumes.mounts(pod, pod.getSpec().getContainers().getFirst(), Map.of());
+        assertEquals("kept\n", Files.readString(Path.of(mounts.get(0).getHostPath(), "file")));
+        assertEquals("scratch\n", Files.readString(Path.of(mounts.get(1).getHostPath(), "file")));
+        assertEquals("hello", Files.readString(Path.of(mounts.get(2).getHostPath(), "greeting")));
+        node.volumes.tearDown(uid);
+        assertEquals(Set.of(), node.volumes.podsOnDisk());
+        assertEquals("kept\n", Files.readString(volume.resolve("file")));
+    }
+
+    private static Path only(Path directory) throws IOException {
+        try (var entries = Files.list(directory)) {
+            return entries.findFirst().orElseThrow();
+        }
     }
 
     public void readWriteOncePodVolumeHasOnePodAlsoAfterARestart() throws Exception {
