@@ -104,21 +104,21 @@ final class VersionUpgrade {
         }
         try {
             Optional<String> leader = member.channel().leader().map(RaftPeerId::toString);
-            if (leader.isEmpty()) {
-                return;
-            }
             List<Member> voters =
                     member.members().all().stream().filter(one -> !one.learner()).toList();
+            List<String> ids = voters.stream().map(Member::id).toList();
+            if (leader.filter(ids::contains).isEmpty()) {
+                return;
+            }
             var plan = new VersionPlan(askResponding(voters));
             // A leader of 0.4.0 can run at the old version, so its followers must propose.
-            MemberVersion leaders = plan.members().get(leader.get());
+            MemberVersion leaders = plan.members().get(leader.orElseThrow());
             if (!member.leadership().leads()
                     && leaders != null
                     && leaders.oldest().isAtLeast(ClusterVersion.OLDEST)) {
                 return;
             }
-            if (plan.hasQuorumFor(
-                    ClusterVersion.OLDEST, voters.stream().map(Member::id).toList())) {
+            if (plan.hasQuorumFor(ClusterVersion.OLDEST, ids)) {
                 var _ = propose(ClusterVersion.OLDEST);
             } else if (!conversionBlocked) {
                 conversionBlocked = true;
