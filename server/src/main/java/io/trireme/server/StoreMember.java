@@ -13,7 +13,6 @@ import io.trireme.operations.status.EtcdMetrics;
 import io.trireme.operations.status.OwnHealth;
 import io.trireme.operations.status.VersionMetrics;
 import io.trireme.operations.upgrade.Upgrades;
-import io.trireme.store.ClusterVersion;
 import io.trireme.store.ratis.RatisStore;
 
 import java.io.IOException;

@@ -5,8 +5,6 @@ import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.StoredObject;
 import io.trireme.apiserver.registry.write.Deletion;
 import io.trireme.common.loop.Work;
-import io.trireme.store.ClusterVersion;
-import io.trireme.store.Store;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

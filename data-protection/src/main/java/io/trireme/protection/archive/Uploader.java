@@ -5,7 +5,6 @@ import io.trireme.config.ArchiveSettings;
 import io.trireme.config.ArchiveUrl;
 import io.trireme.config.ConfigException;
 import io.trireme.config.loop.FeatureLoops;
-import io.trireme.store.ClusterVersion;
 import io.trireme.store.StoreException;
 
 import org.slf4j.Logger;
