@@ -173,8 +173,6 @@
       <!-- jetcd: etcd's Java client, a peer in tests of the store's etcd API. -->
       <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><version>0.8.7</version></dependency>
       <dependency><groupId>io.etcd</groupId><artifactId>jetcd-grpc</artifactId><version>0.8.7</version></dependency>
-      <!-- async-profiler's converter: flame graphs of what benchmarks record. -->
-      <dependency><groupId>tools.profiler</groupId><artifactId>jfr-converter</artifactId><version>4.5</version></dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -13,7 +13,6 @@
   <dependencies>
     <dependency><groupId>io.trireme</groupId><artifactId>raft-store</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>client</artifactId></dependency>
-    <dependency><groupId>io.trireme</groupId><artifactId>control-loops</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>deploy</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>node</artifactId></dependency>
     <!-- Its fixture: a cluster of processes that can be killed, and clients that note what they saw. -->
@@ -27,7 +26,6 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>tools.profiler</groupId><artifactId>jfr-converter</artifactId></dependency>
   </dependencies>
   <build>
     <plugins>

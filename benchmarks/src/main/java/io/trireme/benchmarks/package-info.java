@@ -1,6 +1,5 @@
 /**
- * Benchmarks of the whole system, on processes that {@code ./trireme up} starts, and of the store
- * alone. {@code Measurement} is pure; the other classes are main classes or their helpers. See
- * {@code benchmarks/run}.
+ * The launcher of {@code benchmarks/run}, the times of commands, and what all benchmarks use to
+ * report.
  */
 package io.trireme.benchmarks;

@@ -1,7 +1,6 @@
 package io.trireme.benchmarks.against;
 
 import io.trireme.benchmarks.Machine;
-import io.trireme.benchmarks.api.Protocol;
 import io.trireme.benchmarks.load.Arguments;
 import io.trireme.benchmarks.load.BadArgumentException;
 import io.trireme.chaostests.cluster.TriremeScript;
@@ -31,9 +30,7 @@ public final class AgainstBuild {
                     "settle",
                     "60",
                     "secrets",
-                    "600",
-                    "protocol",
-                    "protobuf");
+                    "600");
 
     /** The unmeasured start of a load is this part of it. */
     private static final int LEAD_DIVISOR = 4;
@@ -44,7 +41,6 @@ public final class AgainstBuild {
     private final Duration length;
     private final Duration settle;
     private final int secrets;
-    private final Protocol protocol;
     private final Path parent;
 
     private AgainstBuild(Arguments given) {
@@ -52,7 +48,6 @@ public final class AgainstBuild {
         this.length = Duration.ofSeconds(given.count("seconds"));
         this.settle = Duration.ofSeconds(given.countOrNone("settle"));
         this.secrets = given.count("secrets");
-        this.protocol = given.one("protocol", Protocol.class);
         this.parent = given.folder().toAbsolutePath();
     }
 
@@ -110,7 +105,7 @@ public final class AgainstBuild {
         var builds = scripts.map(MeasuredBuild::new);
         try (var _ = builds.baseline();
                 var _ = builds.candidate()) {
-            var start = builds.atOnce(build -> build.start(parent, protocol, secrets));
+            var start = builds.atOnce(build -> build.start(parent, secrets));
             for (Scenario row : rows) {
                 switch (row) {
                     case START -> measurements.add(run, row, start);

@@ -1,7 +1,6 @@
 package io.trireme.benchmarks.against;
 
 import io.trireme.benchmarks.ProcessMemory;
-import io.trireme.benchmarks.api.Protocol;
 import io.trireme.benchmarks.api.ServerVm;
 import io.trireme.benchmarks.controlplane.MeasuredControlPlane;
 import io.trireme.benchmarks.controlplane.TriremeControlPlane;
@@ -28,8 +27,7 @@ final class MeasuredBuild implements AutoCloseable {
         this.script = script;
     }
 
-    Map<Cost, Double> start(Path parent, Protocol protocol, int secrets)
-            throws IOException, InterruptedException {
+    Map<Cost, Double> start(Path parent, int secrets) throws IOException, InterruptedException {
         long began = System.nanoTime();
         cluster = TriremeControlPlane.start(script, parent);
         var costs =
@@ -40,7 +38,7 @@ final class MeasuredBuild implements AutoCloseable {
                         (double) cluster.cpuTime().toMillis(),
                         Cost.RESIDENT,
                         ProcessMemory.residentMiB(cluster.processes()));
-        loads = new SlicedLoads(cluster, protocol, secrets);
+        loads = new SlicedLoads(cluster, secrets);
         return costs;
     }
 

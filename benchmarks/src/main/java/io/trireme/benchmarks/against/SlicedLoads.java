@@ -3,7 +3,6 @@ package io.trireme.benchmarks.against;
 import io.trireme.benchmarks.api.Calls;
 import io.trireme.benchmarks.api.HttpConnections;
 import io.trireme.benchmarks.api.NumberedObjects;
-import io.trireme.benchmarks.api.Protocol;
 import io.trireme.benchmarks.api.WatchLoad;
 import io.trireme.benchmarks.controlplane.MeasuredControlPlane;
 
@@ -28,7 +27,6 @@ final class SlicedLoads implements AutoCloseable {
     private static final String LISTED = "listed";
 
     private final MeasuredControlPlane cluster;
-    private final Protocol protocol;
     private final int secretsMax;
     private final NumberedObjects listed = NumberedObjects.pods(LISTED);
     private final NumberedObjects secrets = NumberedObjects.largeSecrets(CREATED);
@@ -45,9 +43,8 @@ final class SlicedLoads implements AutoCloseable {
      */
     record Slices(int operations, int slicesMax, Work work) {}
 
-    SlicedLoads(MeasuredControlPlane cluster, Protocol protocol, int secretsMax) {
+    SlicedLoads(MeasuredControlPlane cluster, int secretsMax) {
         this.cluster = cluster;
-        this.protocol = protocol;
         this.secretsMax = secretsMax;
     }
 
@@ -108,7 +105,7 @@ final class SlicedLoads implements AutoCloseable {
     }
 
     private HttpConnections connect(int count) throws IOException, InterruptedException {
-        var connections = HttpConnections.open(cluster, count, protocol);
+        var connections = HttpConnections.open(cluster, count);
         open.add(connections);
         NumberedObjects.createNamespace(connections, CREATED);
         NumberedObjects.createNamespace(connections, LISTED);

@@ -10,8 +10,8 @@ final class BodyTemplate {
     private final byte[] encoded;
     private final int position;
 
-    BodyTemplate(Protocol protocol, String json) {
-        this.encoded = protocol.encode(json);
+    BodyTemplate(String json) {
+        this.encoded = Protobuf.encode(json);
         this.position = new String(encoded, ISO_8859_1).indexOf(NUMBER);
     }
 

@@ -11,11 +11,9 @@ public final class Calls {
     private static final int OK = 200;
     private static final int CREATED = 201;
     private static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
-    private static final String SECRETS = "/api/v1/namespaces/default/secrets";
 
     private final HttpConnections connections;
     private final AtomicLong made = new AtomicLong();
-    private final AtomicLong secrets = new AtomicLong();
 
     public Calls(HttpConnections connections) {
         this.connections = connections;
@@ -23,37 +21,13 @@ public final class Calls {
 
     /** Reads one object. */
     public ClosedLoop.Call get(String path) {
-        return (client, end) ->
-                connections.get(
-                        client,
-                        path,
-                        connections.protocol().mediaType(),
-                        status -> end.ended(status != OK));
-    }
-
-    /** Makes one ConfigMap of 256 bytes of data. */
-    ClosedLoop.Call create() {
-        String value = "x".repeat(256);
-        return (client, end) -> {
-            String body =
-                    "{\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"metadata\":{\"name\":\"made-"
-                            + made.incrementAndGet()
-                            + "\"},\"data\":{\"value\":\""
-                            + value
-                            + "\"}}";
-            connections.post(
-                    client,
-                    CONFIG_MAPS,
-                    Protocol.JSON.encode(body),
-                    status -> end.ended(status != CREATED));
-        };
+        return (client, end) -> connections.get(client, path, status -> end.ended(status != OK));
     }
 
     /** Creates one ConfigMap of 256 bytes of data with a deadline. Clients share connections. */
     public ClosedLoop.Call createWithin(Duration deadline) {
         var body =
                 new BodyTemplate(
-                        connections.protocol(),
                         """
                         {"apiVersion":"v1","kind":"ConfigMap",
                          "metadata":{"name":"made-%s"},"data":{"value":"%s"}}\
@@ -75,28 +49,5 @@ public final class Calls {
                                 end.ended(status != CREATED);
                             }
                         });
-    }
-
-    /** Creates one Secret of 768 bytes of data. */
-    ClosedLoop.Call createSecret() {
-        String value = "eHh4".repeat(256);
-        return (client, end) -> {
-            String body =
-                    "{\"metadata\":{\"name\":\"made-"
-                            + secrets.incrementAndGet()
-                            + "\"},\"data\":{\"value\":\""
-                            + value
-                            + "\"}}";
-            connections.post(
-                    client,
-                    SECRETS,
-                    Protocol.JSON.encode(body),
-                    status -> end.ended(status != CREATED));
-        };
-    }
-
-    /** Reads the first Secret of {@link #createSecret}. */
-    ClosedLoop.Call getSecret() {
-        return get(SECRETS + "/made-1");
     }
 }

@@ -12,14 +12,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The events of a watch of ConfigMaps in protobuf, each after four bytes with its length. */
-final class Frames implements WatchEvents {
+final class Frames {
     private static final String ENVELOPE_START = "k8s\0";
 
     private final ByteBuf unfinished = Unpooled.buffer();
     private final ByteBuf last = Unpooled.buffer();
 
-    @Override
-    public void split(ByteBuf part, Consumer<ByteBuf> consumer) {
+    /** Passes on each event that this part completes. The consumer must read it at once. */
+    void split(ByteBuf part, Consumer<ByteBuf> consumer) {
         unfinished.writeBytes(part, part.readerIndex(), part.readableBytes());
         while (unfinished.readableBytes() >= Integer.BYTES
                 && unfinished.readableBytes() - Integer.BYTES
@@ -30,8 +30,8 @@ final class Frames implements WatchEvents {
         unfinished.discardReadBytes();
     }
 
-    @Override
-    public Optional<String> findLastVersion() {
+    /** The resourceVersion of the last whole event. */
+    Optional<String> findLastVersion() {
         int start = last.toString(ISO_8859_1).indexOf(ENVELOPE_START);
         if (start < 0) {
             return Optional.empty();

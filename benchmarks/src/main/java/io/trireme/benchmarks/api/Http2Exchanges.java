@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /** HTTP/2 with the flow control windows of Go's client. It has no channel for each stream. */
-final class Http2Exchanges extends ChannelInboundHandlerAdapter implements Exchanges {
+final class Http2Exchanges extends ChannelInboundHandlerAdapter {
     private static final int STREAM_WINDOW_BYTES = 4 << 20;
     private static final int CONNECTION_WINDOW_BYTES = 1 << 30;
 
@@ -72,8 +72,8 @@ final class Http2Exchanges extends ChannelInboundHandlerAdapter implements Excha
         codec.flush(own);
     }
 
-    @Override
-    public void send(FullHttpRequest request, Receiver receiver) {
+    /** Sends a request and gives its response to the receiver. For the connection's event loop. */
+    void send(FullHttpRequest request, Receiver receiver) {
         int stream = codec.connection().local().incrementAndGetNextStreamId();
         open.put(stream, new Exchange(receiver));
         Http2Headers headers =

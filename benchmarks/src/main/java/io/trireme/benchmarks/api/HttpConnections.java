@@ -22,13 +22,11 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import io.trireme.benchmarks.controlplane.MeasuredControlPlane;
-import io.trireme.chaostests.cluster.RunningCluster;
 import io.trireme.config.pki.ClusterPki;
 
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,8 +37,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
 /**
- * Connections over TLS as the administrator, spread evenly over API servers. Receivers run on an
- * event loop and must not block. Servers close idle connections, so open them for each load.
+ * HTTP/2 connections over TLS as the administrator, spread evenly over API servers. Receivers run
+ * on an event loop and must not block. Servers close idle connections, so open them for each load.
  */
 public final class HttpConnections implements AutoCloseable {
     private static final int EVENT_LOOPS = 2;
@@ -53,7 +51,6 @@ public final class HttpConnections implements AutoCloseable {
     private final MultiThreadIoEventLoopGroup loops =
             new MultiThreadIoEventLoopGroup(EVENT_LOOPS, NioIoHandler.newFactory());
     private final List<URI> servers;
-    private final Protocol protocol;
     private final List<Channel> channels = new ArrayList<>();
 
     /**
@@ -80,32 +77,14 @@ public final class HttpConnections implements AutoCloseable {
         }
     }
 
-    private HttpConnections(List<URI> servers, Protocol protocol) {
+    private HttpConnections(List<URI> servers) {
         this.servers = servers;
-        this.protocol = protocol;
-    }
-
-    /** Connects to one server and completes the handshakes. */
-    static HttpConnections open(RunningCluster cluster, String server, int count)
-            throws IOException, InterruptedException {
-        return open(List.of(cluster.apiAddress(server)), cluster.admin().ca().getParent(), count);
     }
 
     /** Connects to the API servers in turn and completes the handshakes. */
-    public static HttpConnections open(
-            MeasuredControlPlane controlPlane, int count, Protocol protocol)
+    public static HttpConnections open(MeasuredControlPlane controlPlane, int count)
             throws IOException, InterruptedException {
-        return open(controlPlane.apiServers(), controlPlane.pki(), count, protocol);
-    }
-
-    static HttpConnections open(List<URI> servers, Path pki, int count)
-            throws IOException, InterruptedException {
-        return open(servers, pki, count, Protocol.JSON);
-    }
-
-    static HttpConnections open(List<URI> servers, Path pki, int count, Protocol protocol)
-            throws IOException, InterruptedException {
-        var files = ClusterPki.admin(pki);
+        var files = ClusterPki.admin(controlPlane.pki());
         SslContext tls =
                 SslContextBuilder.forClient()
                         .trustManager(files.ca().toFile())
@@ -117,11 +96,9 @@ public final class HttpConnections implements AutoCloseable {
                                                 .NO_ADVERTISE,
                                         ApplicationProtocolConfig.SelectedListenerFailureBehavior
                                                 .ACCEPT,
-                                        protocol == Protocol.JSON
-                                                ? ApplicationProtocolNames.HTTP_1_1
-                                                : ApplicationProtocolNames.HTTP_2))
+                                        ApplicationProtocolNames.HTTP_2))
                         .build();
-        var connections = new HttpConnections(servers, protocol);
+        var connections = new HttpConnections(controlPlane.apiServers());
         try {
             while (connections.count() < count) {
                 connections.add(tls, Math.min(HANDSHAKES_MAX, count - connections.count()));
@@ -158,12 +135,7 @@ public final class HttpConnections implements AutoCloseable {
                 new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
-                        channel.pipeline()
-                                .addLast(tls)
-                                .addLast(
-                                        protocol == Protocol.JSON
-                                                ? new Http1Exchanges()
-                                                : new Http2Exchanges());
+                        channel.pipeline().addLast(tls, new Http2Exchanges());
                     }
                 };
         return new Bootstrap()
@@ -175,47 +147,43 @@ public final class HttpConnections implements AutoCloseable {
                 .channel();
     }
 
-    public Protocol protocol() {
-        return protocol;
-    }
-
     public int count() {
         return channels.size();
     }
 
     /** Sends a request without a body. */
-    void get(int connection, String path, String accept, Receiver receiver) {
-        send(connection, HttpMethod.GET, path, accept, new byte[0], receiver);
+    void get(int connection, String path, Receiver receiver) {
+        send(connection, HttpMethod.GET, path, Protobuf.MEDIA_TYPE, new byte[0], receiver);
     }
 
-    /** Sends a request with a body in the connections' protocol. */
+    /** Sends a request with a body in protobuf. */
     void post(int connection, String path, byte[] body, Receiver receiver) {
-        send(connection, HttpMethod.POST, path, protocol.mediaType(), body, receiver);
+        send(connection, HttpMethod.POST, path, Protobuf.MEDIA_TYPE, body, receiver);
     }
 
-    /** Sends a request with a body in the connections' protocol. */
+    /** Sends a request with a body in protobuf. */
     void put(int connection, String path, byte[] body, Receiver receiver) {
-        send(connection, HttpMethod.PUT, path, protocol.mediaType(), body, receiver);
+        send(connection, HttpMethod.PUT, path, Protobuf.MEDIA_TYPE, body, receiver);
     }
 
     /** Sends a request in JSON on the first connection and waits for the response. */
     Response call(HttpMethod method, String path, String body) throws InterruptedException {
-        return call(0, method, path, Protocol.JSON, Protocol.JSON.encode(body));
+        return call(0, method, path, "application/json", body.getBytes(StandardCharsets.UTF_8));
     }
 
     /**
      * Creates an object and waits for the response.
      *
-     * @param body in the connections' protocol
+     * @param body in protobuf
      * @throws IllegalStateException unless it was created
      */
     public void create(int connection, String path, byte[] body) throws InterruptedException {
-        call(connection, HttpMethod.POST, path, protocol, body)
+        call(connection, HttpMethod.POST, path, Protobuf.MEDIA_TYPE, body)
                 .require(HttpResponseStatus.CREATED.code());
     }
 
     private Response call(
-            int connection, HttpMethod method, String path, Protocol form, byte[] body)
+            int connection, HttpMethod method, String path, String mediaType, byte[] body)
             throws InterruptedException {
         var response = new CompletableFuture<Response>();
         var text = new StringBuilder();
@@ -231,7 +199,7 @@ public final class HttpConnections implements AutoCloseable {
                         response.complete(new Response(status, text.toString()));
                     }
                 };
-        send(connection, method, path, form.mediaType(), body, receiver);
+        send(connection, method, path, mediaType, body, receiver);
         try {
             return response.get(CALL_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
@@ -261,7 +229,7 @@ public final class HttpConnections implements AutoCloseable {
         channel.eventLoop()
                 .execute(() -> {
                     if (channel.isActive()) {
-                        channel.pipeline().get(Exchanges.class).send(request, receiver);
+                        channel.pipeline().get(Http2Exchanges.class).send(request, receiver);
                     } else {
                         receiver.ended(0);
                     }

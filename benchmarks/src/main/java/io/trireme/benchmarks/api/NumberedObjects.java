@@ -4,8 +4,6 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.trireme.benchmarks.load.ClosedLoop;
 
 import java.util.Base64;
-import java.util.EnumMap;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -43,17 +41,12 @@ public final class NumberedObjects {
             """;
 
     private final String path;
-    private final Map<Protocol, BodyTemplate> templates = new EnumMap<>(Protocol.class);
+    private final BodyTemplate body;
     private final AtomicInteger next = new AtomicInteger();
 
     private NumberedObjects(String namespace, String resource, String template) {
         this.path = NAMESPACES + "/" + namespace + "/" + resource;
-        for (Protocol protocol : Protocol.values()) {
-            templates.put(
-                    protocol,
-                    new BodyTemplate(
-                            protocol, template.replaceFirst("NAME", PREFIX + BodyTemplate.NUMBER)));
-        }
+        this.body = new BodyTemplate(template.replaceFirst("NAME", PREFIX + BodyTemplate.NUMBER));
     }
 
     /** Pods that no scheduler takes, of about 3 KiB each as they are stored. */
@@ -82,15 +75,15 @@ public final class NumberedObjects {
      */
     public static void createNamespace(HttpConnections connections, String name)
             throws InterruptedException {
-        String body = "{\"apiVersion\":\"v1\",\"kind\":\"%s\",\"metadata\":{\"name\":\"%s\"}}";
+        String json = "{\"apiVersion\":\"v1\",\"kind\":\"%s\",\"metadata\":{\"name\":\"%s\"}}";
         connections
-                .call(HttpMethod.POST, NAMESPACES, body.formatted("Namespace", name))
+                .call(HttpMethod.POST, NAMESPACES, json.formatted("Namespace", name))
                 .require(CREATED, CONFLICT);
         connections
                 .call(
                         HttpMethod.POST,
                         NAMESPACES + "/" + name + "/serviceaccounts",
-                        body.formatted("ServiceAccount", "default"))
+                        json.formatted("ServiceAccount", "default"))
                 .require(CREATED, CONFLICT);
     }
 
@@ -123,16 +116,8 @@ public final class NumberedObjects {
                 connections.post(
                         client,
                         path,
-                        body(connections, next.getAndIncrement()),
+                        body.with(next.getAndIncrement()),
                         status -> end.ended(status != CREATED));
-    }
-
-    /** As {@link #create}, but as a dry run, which stores nothing. */
-    public ClosedLoop.Call dryRun(HttpConnections connections) {
-        byte[] body = body(connections, Integer.MAX_VALUE);
-        return (client, end) ->
-                connections.post(
-                        client, path + "?dryRun=All", body, status -> end.ended(status != CREATED));
     }
 
     /**
@@ -171,16 +156,12 @@ public final class NumberedObjects {
         connections.post(
                 connection,
                 path,
-                body(connections, number),
+                body.with(number),
                 status -> {
                     if (status != CREATED) {
                         failed.compareAndSet(0, status == 0 ? LOST : status);
                     }
                     createNext(connections, connection, count, failed, open);
                 });
-    }
-
-    private byte[] body(HttpConnections connections, int number) {
-        return templates.get(connections.protocol()).with(number);
     }
 }

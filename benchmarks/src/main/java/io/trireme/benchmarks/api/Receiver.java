@@ -11,7 +11,7 @@ interface Receiver {
     /** A part of the body, to be read at once. */
     default void part(ByteBuf bytes) {}
 
-    /** The time after which an HTTP/2 client resets the stream, which ends it with status 0. */
+    /** The time after which the client resets the stream, which ends it with status 0. */
     default Optional<Duration> deadline() {
         return Optional.empty();
     }

@@ -4,31 +4,20 @@ import com.sun.management.ThreadMXBean;
 import com.sun.tools.attach.AttachNotSupportedException;
 import com.sun.tools.attach.VirtualMachine;
 
-import jdk.management.jfr.FlightRecorderMXBean;
-
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
-import java.nio.file.Path;
-import java.util.Map;
 
 import javax.management.MBeanServerConnection;
 import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
 
-/** Looks into the virtual machine of a server on this machine. */
+/** A JMX connection to the JVM of a server on this machine. */
 public final class ServerVm implements AutoCloseable {
-    private static final Map<String, String> SAMPLES =
-            Map.of(
-                    "jdk.CPUTimeSample#enabled", "true",
-                    "jdk.CPUTimeSample#throttle", "10ms",
-                    "jdk.CPUTimeSample#stackTrace", "true");
-
     private final JMXConnector connector;
     private final ThreadMXBean threads;
     private final MemoryMXBean memory;
-    private final FlightRecorderMXBean recorder;
 
     private ServerVm(JMXConnector connector, MBeanServerConnection connection) throws IOException {
         this.connector = connector;
@@ -38,9 +27,6 @@ public final class ServerVm implements AutoCloseable {
         this.memory =
                 ManagementFactory.newPlatformMXBeanProxy(
                         connection, ManagementFactory.MEMORY_MXBEAN_NAME, MemoryMXBean.class);
-        this.recorder =
-                ManagementFactory.newPlatformMXBeanProxy(
-                        connection, FlightRecorderMXBean.MXBEAN_NAME, FlightRecorderMXBean.class);
     }
 
     /** The address comes from the agent that was just started, not from anybody else. */
@@ -56,7 +42,7 @@ public final class ServerVm implements AutoCloseable {
                 machine.detach();
             }
         } catch (AttachNotSupportedException e) {
-            throw new IOException("process " + process.pid() + " lets nobody in", e);
+            throw new IOException("process " + process.pid() + " does not support attaching", e);
         }
     }
 
@@ -69,20 +55,6 @@ public final class ServerVm implements AutoCloseable {
     public long liveHeapBytes() {
         memory.gc();
         return memory.getHeapMemoryUsage().getUsed();
-    }
-
-    /** Samples where its processor time goes while a load runs, native code too (JEP 509). */
-    void record(Path file, FlameGraphs.Load load) throws IOException, InterruptedException {
-        long recording = recorder.newRecording();
-        try {
-            recorder.setRecordingSettings(recording, SAMPLES);
-            recorder.startRecording(recording);
-            load.run();
-            recorder.stopRecording(recording);
-            recorder.copyTo(recording, file.toString());
-        } finally {
-            recorder.closeRecording(recording);
-        }
     }
 
     @Override

@@ -43,13 +43,9 @@ public final class WatchLoad {
     }
 
     /**
-     * What came of it.
-     *
-     * @param writes how long each change took until its answer
-     * @param latencies how long until its event came, from the same moment
+     * @param latencies from sending a change until a watcher has its event
      */
-    public record Result(
-            long changes, long events, LatencyHistogram writes, LatencyHistogram latencies) {}
+    public record Result(long changes, LatencyHistogram latencies) {}
 
     /**
      * Opens the watches and waits until each has delivered every object.
@@ -100,12 +96,9 @@ public final class WatchLoad {
         long changes = perSecond * length.toSeconds();
         var answered = new CountDownLatch((int) changes);
         var failed = new AtomicLong();
-        var writes = new LatencyHistogram();
         List<BodyTemplate> bodies =
                 IntStream.range(0, OBJECTS)
-                        .mapToObj(i ->
-                                new BodyTemplate(
-                                        writer.protocol(), body(name(i), BodyTemplate.NUMBER)))
+                        .mapToObj(i -> new BodyTemplate(body(name(i), BodyTemplate.NUMBER)))
                         .toList();
         long began = System.nanoTime();
         for (int i = 0; i < changes; i++) {
@@ -119,7 +112,6 @@ public final class WatchLoad {
                     CONFIG_MAPS + "/" + name(i),
                     bodies.get(i % OBJECTS).with(sent),
                     status -> {
-                        writes.add(System.nanoTime() - sent);
                         if (status != OK) {
                             failed.incrementAndGet();
                         }
@@ -132,7 +124,7 @@ public final class WatchLoad {
                     failed + " changes failed, " + answered.getCount() + " have no answer");
         }
         await(before + changes * watchers.count());
-        return new Result(changes, events.get() - before, writes, latencies);
+        return new Result(changes, latencies);
     }
 
     private void await(long wanted) {
@@ -164,7 +156,7 @@ public final class WatchLoad {
         private static final int DIGITS = BodyTemplate.NUMBER.length();
 
         private final int connection;
-        private WatchEvents stream;
+        private Frames stream;
         private String from;
 
         /** Where the time was in the last event, which is where it is in the next. */
@@ -176,8 +168,8 @@ public final class WatchLoad {
 
         void watchFrom(String version) {
             from = version;
-            stream = watchers.protocol() == Protocol.JSON ? new Lines() : new Frames();
-            watchers.get(connection, WATCH + version, watchers.protocol().mediaType(), this);
+            stream = new Frames();
+            watchers.get(connection, WATCH + version, this);
         }
 
         @Override

@@ -1,6 +1,5 @@
 /**
- * Benchmarks of one server's API under many clients: reads, writes, lists, watches and their memory
- * use. One process generates the load and measures. It shares the machine with three servers
- * started by {@code ./trireme up}.
+ * The load generator's client for the Kubernetes API: protobuf over HTTP/2, with bodies that are
+ * encoded once, because it shares the cores with the servers.
  */
 package io.trireme.benchmarks.api;

@@ -15,9 +15,6 @@ import io.trireme.config.pki.ClusterPki;
 import io.trireme.config.wait.Wait;
 
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,8 +31,8 @@ import java.util.random.RandomGenerator;
 import javax.net.ssl.SSLContext;
 
 /**
- * Three kube-apiservers, each on its own one of three etcd members, as kubeadm stacks them. There
- * is no kube-controller-manager; {@link #startSchedulers} adds the schedulers.
+ * Three kube-apiservers, each on its own one of three etcd members, as kubeadm stacks them. Each
+ * has a kube-scheduler, and there is no kube-controller-manager.
  */
 public final class StockControlPlane implements MeasuredControlPlane {
     private static final Duration START_LIMIT = Duration.ofMinutes(3);
@@ -89,62 +86,25 @@ public final class StockControlPlane implements MeasuredControlPlane {
     }
 
     /**
-     * Starts etcd and the API servers, and waits until they are ready.
+     * Starts all programs, and waits until they are ready.
      *
      * @param programs the directory with etcd, kube-apiserver and kube-scheduler
      * @param parent gets a directory for data and logs
      */
     public static StockControlPlane start(Path programs, Path parent)
             throws IOException, InterruptedException {
-        var stock = empty(programs, parent);
+        requirePrograms(programs);
+        var stock =
+                new StockControlPlane(programs, Files.createTempDirectory(parent, "kubernetes-"));
+        stock.atExit.register();
         try {
             stock.startServers();
+            stock.startSchedulers();
             return stock;
         } catch (IOException | InterruptedException | RuntimeException e) {
             stock.close();
             throw e;
         }
-    }
-
-    /** A control plane without processes, for {@link #startSingle}. */
-    public static StockControlPlane empty(Path programs, Path parent) throws IOException {
-        requirePrograms(programs);
-        var stock =
-                new StockControlPlane(programs, Files.createTempDirectory(parent, "kubernetes-"));
-        stock.atExit.register();
-        return stock;
-    }
-
-    /**
-     * Starts one etcd without TLS and fsync, and then one API server, as controller-runtime's
-     * envtest does.
-     *
-     * @return the time until the API server was ready, without that for creating keys
-     */
-    public Duration startSingle() throws IOException, InterruptedException {
-        var pki = ClusterPki.openOrCreate(pki(), Instant.now());
-        pki.issueServer("single", List.of());
-        pki.issueAdmin();
-        pki.issueEtcdClient();
-        var ports = new FreePorts(RandomGenerator.getDefault());
-        int storePort = ports.next();
-        String store = "http://127.0.0.1:" + storePort;
-        int port = ports.next();
-        long start = System.nanoTime();
-        run(
-                "etcd",
-                List.of(
-                        programs.resolve("etcd").toString(),
-                        "--data-dir=" + directory.resolve("etcd"),
-                        "--listen-peer-urls=http://127.0.0.1:0",
-                        "--listen-client-urls=" + store,
-                        "--advertise-client-urls=" + store,
-                        "--unsafe-no-fsync"));
-        await(store, () -> isListening(storePort));
-        run("kube-apiserver", apiServerCommand(pki(), "single", port, store));
-        apiServers.add(URI.create("https://127.0.0.1:" + port));
-        awaitOk(apiServers.getFirst(), "/readyz");
-        return Duration.ofNanos(System.nanoTime() - start);
     }
 
     private void startServers() throws IOException, InterruptedException {
@@ -194,7 +154,7 @@ public final class StockControlPlane implements MeasuredControlPlane {
      * Starts a kube-scheduler at each API server, with the client rate limit lifted, and waits
      * until one is the leader.
      */
-    public void startSchedulers() throws IOException, InterruptedException {
+    private void startSchedulers() throws IOException, InterruptedException {
         for (int i = 0; i < apiServers.size(); i++) {
             String name = "kube-scheduler-" + (i + 1);
             Path kubeconfig = directory.resolve(name + ".kubeconfig");
@@ -251,26 +211,13 @@ public final class StockControlPlane implements MeasuredControlPlane {
     private void awaitOk(URI server, String path) throws IOException, InterruptedException {
         try (var transport =
                 new HttpTransport(HttpTransportConfig.of(List.of(server), adminTls()))) {
-            await(server + path, () -> isOk(transport, path));
-        }
-    }
-
-    private void await(String what, Wait.Attempt<Boolean, IOException> succeeds)
-            throws IOException, InterruptedException {
-        Wait wait = Wait.upTo(START_LIMIT).every(POLL);
-        while (!succeeds.run()) {
-            requireAlive();
-            if (!wait.pause()) {
-                throw new IOException(what + " did not succeed within " + START_LIMIT);
+            Wait wait = Wait.upTo(START_LIMIT).every(POLL);
+            while (!isOk(transport, path)) {
+                requireAlive();
+                if (!wait.pause()) {
+                    throw new IOException(server + path + " did not succeed within " + START_LIMIT);
+                }
             }
-        }
-    }
-
-    private static boolean isListening(int port) throws IOException {
-        try (var _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            return true;
-        } catch (ConnectException _) {
-            return false;
         }
     }
 

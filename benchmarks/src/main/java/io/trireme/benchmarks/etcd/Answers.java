@@ -3,19 +3,15 @@ package io.trireme.benchmarks.etcd;
 import io.grpc.stub.StreamObserver;
 import io.trireme.benchmarks.load.ClosedLoop;
 
-import java.util.function.Consumer;
-
-/** What becomes of the answers of gRPC's calls. */
+/** The adapter from gRPC's callbacks to a closed loop. */
 final class Answers {
     private Answers() {}
 
-    /** Gives a call's answer to a consumer, and its end to a load. */
-    static <T> StreamObserver<T> observer(Consumer<T> answer, ClosedLoop.Ended end) {
+    /** Discards a call's response, and reports its end. */
+    static <T> StreamObserver<T> observer(ClosedLoop.Ended end) {
         return new StreamObserver<>() {
             @Override
-            public void onNext(T value) {
-                answer.accept(value);
-            }
+            public void onNext(T value) {}
 
             @Override
             public void onError(Throwable failure) {

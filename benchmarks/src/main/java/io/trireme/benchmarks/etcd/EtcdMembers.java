@@ -22,10 +22,7 @@ public record EtcdMembers(
         var places = MemberPlaces.in(directory);
         var commands = new TreeMap<String, List<String>>();
         for (String name : places.clientPorts().keySet()) {
-            var command =
-                    new ArrayList<>(
-                            SystemUnderTest.ETCD.command(
-                                    places, new MemberStart(name, QUOTA_BYTES, false)));
+            var command = new ArrayList<>(SystemUnderTest.ETCD.command(places, name, QUOTA_BYTES));
             command.set(0, program.toString());
             commands.put(name, command);
         }

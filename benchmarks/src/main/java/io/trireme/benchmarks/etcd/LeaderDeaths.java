@@ -39,7 +39,10 @@ public final class LeaderDeaths {
     }
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        var given = Arguments.parse(arguments, Map.of("kills", "50", "of", SystemUnderTest.ALL));
+        var given =
+                Arguments.parse(
+                        arguments,
+                        Map.of("kills", "50", "of", Arguments.all(SystemUnderTest.class)));
         var deaths = new LeaderDeaths(System.out, given.folder());
         boolean met = deaths.measure(given.count("kills"), given.some("of", SystemUnderTest.class));
         System.exit(met ? 0 : 1);

@@ -2,7 +2,6 @@ package io.trireme.benchmarks.etcd;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -10,34 +9,24 @@ import java.util.concurrent.TimeUnit;
 
 /** The processes of one run's members; what they print is in their folder. */
 final class MemberProcesses implements AutoCloseable {
-    /** For all that is compared: 8 GiB, the most that etcd recommends. */
-    static final long QUOTA_BYTES = 8L << 30;
-
-    /** Until new members answer and have a leader. */
-    static final Duration START_LIMIT = Duration.ofSeconds(60);
+    /** The most that etcd recommends. */
+    private static final long QUOTA_BYTES = 8L << 30;
 
     private static final long END_SECONDS_MAX = 15;
 
     private final SystemUnderTest contender;
     private final MemberPlaces places;
-    private final long quotaBytes;
     private final Map<String, Process> processes = new ConcurrentSkipListMap<>();
 
-    private MemberProcesses(SystemUnderTest contender, MemberPlaces places, long quotaBytes) {
+    private MemberProcesses(SystemUnderTest contender, MemberPlaces places) {
         this.contender = contender;
         this.places = places;
-        this.quotaBytes = quotaBytes;
     }
 
     /** Starts all, as members of a new group. */
     static MemberProcesses start(SystemUnderTest contender, MemberPlaces places)
             throws IOException {
-        return start(contender, places, QUOTA_BYTES);
-    }
-
-    static MemberProcesses start(SystemUnderTest contender, MemberPlaces places, long quotaBytes)
-            throws IOException {
-        var members = new MemberProcesses(contender, places, quotaBytes);
+        var members = new MemberProcesses(contender, places);
         try {
             for (String name : places.peerPorts().keySet()) {
                 members.start(name);
@@ -51,19 +40,9 @@ final class MemberProcesses implements AutoCloseable {
 
     /** Starts one that does not run, on what its folder holds. */
     void start(String name) throws IOException {
-        start(name, false);
-    }
-
-    /** Starts one that does not run and has no folder, to be taken in by the others. */
-    void startJoining(String name) throws IOException {
-        start(name, true);
-    }
-
-    private void start(String name, boolean joins) throws IOException {
         Path log = places.folder().resolve(name + ".log");
         var member =
-                new ProcessBuilder(
-                                contender.command(places, new MemberStart(name, quotaBytes, joins)))
+                new ProcessBuilder(contender.command(places, name, QUOTA_BYTES))
                         .redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         processes.put(name, RunFolder.startMember(member));
@@ -72,10 +51,6 @@ final class MemberProcesses implements AutoCloseable {
     /** Ends one without a word ({@code SIGKILL}). */
     void kill(String name) throws InterruptedException {
         processes.get(name).destroyForcibly().waitFor();
-    }
-
-    long pid(String name) {
-        return processes.get(name).pid();
     }
 
     /**

@@ -21,16 +21,13 @@ import java.util.concurrent.atomic.AtomicLong;
 final class SteadyWrites implements AutoCloseable {
     static final int PER_SECOND = 200;
 
-    private static final int KEYS = 10_000;
-    private static final int VALUE_BYTES = 256;
-
     private final ScheduledExecutorService thread =
             new ScheduledThreadPoolExecutor(
                     1,
                     Thread.ofPlatform().name("steady-writes").daemon().factory(),
                     // A write that fails after the end is not tried again.
                     new ThreadPoolExecutor.DiscardPolicy());
-    private final Puts puts = new Puts("/steady/", KEYS, VALUE_BYTES);
+    private final Puts puts = new Puts("/steady/");
     private final AtomicLong failed = new AtomicLong();
     private final AtomicLong underWay = new AtomicLong();
     private final Session session;

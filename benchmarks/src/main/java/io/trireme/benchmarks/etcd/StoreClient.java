@@ -19,9 +19,10 @@ import java.util.concurrent.TimeUnit;
 public final class StoreClient implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int SAMPLE_KEYS = 100;
+    private static final String PUT_PREFIX = "/puts/";
 
     private final EtcdConnections connections;
-    private final Puts puts = Load.newPuts();
+    private final Puts puts = new Puts(PUT_PREFIX);
 
     /**
      * @param pki holds the etcd client's certificate
@@ -33,7 +34,8 @@ public final class StoreClient implements AutoCloseable {
 
     /** Puts of 256 bytes. The first client calls the leader. */
     public ClosedLoop.Call puts() {
-        return puts.call(connect());
+        var stubs = KvStubs.of(connect());
+        return (client, end) -> stubs.of(client).put(puts.next(), Answers.observer(end));
     }
 
     /** Writes with a deadline: a single put, or a transaction of several. */
@@ -42,20 +44,22 @@ public final class StoreClient implements AutoCloseable {
         return (client, end) -> {
             var stub = stubs.of(client).withDeadlineAfter(deadline);
             if (putCount == 1) {
-                stub.put(puts.next(), Answers.observer(_ -> {}, end));
+                stub.put(puts.next(), Answers.observer(end));
                 return;
             }
             var transaction = TxnRequest.newBuilder();
             for (var put : puts.next(putCount)) {
                 transaction.addSuccessBuilder().setRequestPut(put);
             }
-            stub.txn(transaction.build(), Answers.observer(_ -> {}, end));
+            stub.txn(transaction.build(), Answers.observer(end));
         };
     }
 
     /** Linearizable ranges of one key. */
     public ClosedLoop.Call ranges() {
-        return Load.range(connect());
+        var stubs = KvStubs.of(connect());
+        var request = RangeRequest.newBuilder().setKey(Keys.numbered(PUT_PREFIX, 1)).build();
+        return (client, end) -> stubs.of(client).range(request, Answers.observer(end));
     }
 
     /** Writes on every connection. That completes the handshakes and creates the ranges' key. */

@@ -18,27 +18,26 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A process with one member of Trireme's store and its door for etcd's clients, and nothing else.
- * It ends with its standard input, so also with whoever started it.
+ * A process with one member of Trireme's store and its etcd API, and nothing else. It ends with its
+ * standard input, so also with whoever started it.
  */
 public final class StoreMember {
-    private static final int FIXED_ARGUMENTS = 5;
+    private static final int FIXED_ARGUMENTS = 4;
 
     private StoreMember() {}
 
     /** What {@link #main} is to be given. */
-    static List<String> arguments(MemberPlaces places, MemberStart start) {
+    static List<String> arguments(MemberPlaces places, String name, long quotaBytes) {
         var arguments = new ArrayList<String>();
-        arguments.add(start.name());
+        arguments.add(name);
         arguments.add(places.folder().toString());
         arguments.add(places.pki().toString());
-        arguments.add(Long.toString(start.quotaBytes()));
-        arguments.add(Boolean.toString(start.joins()));
+        arguments.add(Long.toString(quotaBytes));
+
         places.peerPorts()
                 .forEach((member, port) ->
                         arguments.add(
@@ -49,8 +48,8 @@ public final class StoreMember {
     }
 
     /**
-     * Arguments: own name, folder, PKI folder, quota in bytes, whether it joins, then
-     * NAME=PEER_PORT=CLIENT_PORT of each member.
+     * Arguments: own name, folder, PKI folder, quota in bytes, then NAME=PEER_PORT=CLIENT_PORT of
+     * each member.
      */
     public static void main(String[] arguments) throws IOException {
         var peers = new TreeMap<String, Integer>();
@@ -61,39 +60,34 @@ public final class StoreMember {
             clients.put(words[0], Integer.parseInt(words[2]));
         }
         var places = new MemberPlaces(Path.of(arguments[1]), Path.of(arguments[2]), peers, clients);
-        var start =
-                new MemberStart(
-                        arguments[0],
-                        Long.parseLong(arguments[3]),
-                        Boolean.parseBoolean(arguments[4]));
-        try (var store = RatisStore.open(storeConfig(places, start), new MetricRegistry());
-                var _ = EtcdServer.open(etcdConfig(places, start.name()), store)) {
+        String name = arguments[0];
+        long quotaBytes = Long.parseLong(arguments[3]);
+        try (var store =
+                        RatisStore.open(
+                                storeConfig(places, name, quotaBytes), new MetricRegistry());
+                var _ = EtcdServer.open(etcdConfig(places, name), store)) {
             while (System.in.read() >= 0) {
                 // Nothing is said to it but that it is time to end.
             }
         }
     }
 
-    private static StoreConfig storeConfig(MemberPlaces places, MemberStart start) {
-        String name = start.name();
+    private static StoreConfig storeConfig(MemberPlaces places, String name, long quotaBytes) {
         SortedMap<String, InetSocketAddress> peers = new TreeMap<>();
         places.peerPorts().forEach((member, port) -> peers.put(member, address(port)));
         Path pki = places.pki();
-        var config =
-                new StoreConfig(
-                                MemberPlaces.CLUSTER,
-                                name,
-                                peers,
-                                places.folder().resolve(name),
-                                new StoreTls(
-                                        pki.resolve("raft-ca.crt"),
-                                        pki.resolve(name + "-raft.crt"),
-                                        pki.resolve(name + "-raft.key")))
-                        .with(
-                                new StoreUpkeep(
-                                        new SpaceQuota(start.quotaBytes()),
-                                        new HistoryRetention.Everything()));
-        return start.joins() ? config.joining(Optional.of(clientUrl(places, name))) : config;
+        return new StoreConfig(
+                        MemberPlaces.CLUSTER,
+                        name,
+                        peers,
+                        places.folder().resolve(name),
+                        new StoreTls(
+                                pki.resolve("raft-ca.crt"),
+                                pki.resolve(name + "-raft.crt"),
+                                pki.resolve(name + "-raft.key")))
+                .with(
+                        new StoreUpkeep(
+                                new SpaceQuota(quotaBytes), new HistoryRetention.Everything()));
     }
 
     private static String clientUrl(MemberPlaces places, String name) {

@@ -11,8 +11,7 @@ import java.util.stream.Collectors;
 enum SystemUnderTest {
     ETCD("etcd") {
         @Override
-        List<String> command(MemberPlaces places, MemberStart start) {
-            String name = start.name();
+        List<String> command(MemberPlaces places, String name, long quotaBytes) {
             String peers =
                     places.peerPorts().entrySet().stream()
                             .map(one -> one.getKey() + "=" + url(one.getValue()))
@@ -29,7 +28,7 @@ enum SystemUnderTest {
                     "--listen-client-urls=" + client,
                     "--advertise-client-urls=" + client,
                     "--initial-cluster=" + peers,
-                    "--initial-cluster-state=" + (start.joins() ? "existing" : "new"),
+                    "--initial-cluster-state=new",
                     "--initial-cluster-token=" + MemberPlaces.CLUSTER,
                     "--trusted-ca-file=" + pki.resolve("etcd-ca.crt"),
                     "--cert-file=" + pki.resolve(name + "-etcd.crt"),
@@ -41,14 +40,14 @@ enum SystemUnderTest {
                     "--peer-client-cert-auth=true",
                     // It would call its own server with a certificate that is not for clients.
                     "--enable-grpc-gateway=false",
-                    "--quota-backend-bytes=" + start.quotaBytes(),
+                    "--quota-backend-bytes=" + quotaBytes,
                     "--logger=zap",
                     "--log-level=warn");
         }
     },
     TRIREME("Trireme") {
         @Override
-        List<String> command(MemberPlaces places, MemberStart start) {
+        List<String> command(MemberPlaces places, String name, long quotaBytes) {
             var command = new ArrayList<String>();
             command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
             String options =
@@ -62,13 +61,10 @@ enum SystemUnderTest {
             }
             command.addAll(List.of("-cp", System.getProperty("java.class.path")));
             command.add(StoreMember.class.getName());
-            command.addAll(StoreMember.arguments(places, start));
+            command.addAll(StoreMember.arguments(places, name, quotaBytes));
             return command;
         }
     };
-
-    /** Both, in the order in which they are measured. */
-    static final String ALL = "etcd,trireme";
 
     final String title;
 
@@ -77,7 +73,7 @@ enum SystemUnderTest {
     }
 
     /** What starts a member in the foreground. */
-    abstract List<String> command(MemberPlaces places, MemberStart start);
+    abstract List<String> command(MemberPlaces places, String name, long quotaBytes);
 
     private static String url(int port) {
         return "https://127.0.0.1:" + port;

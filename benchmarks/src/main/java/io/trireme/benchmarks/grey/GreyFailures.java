@@ -52,10 +52,8 @@ public final class GreyFailures {
     }
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        var given =
-                Arguments.parse(arguments, Map.of("rounds", "5", "minutes", "30", "warmup", "60"));
+        var given = Arguments.parse(arguments, Map.of("rounds", "5", "warmup", "60"));
         int rounds = given.count("rounds");
-        var steady = Duration.ofMinutes(given.count("minutes"));
         var warmUp = Duration.ofSeconds(given.count("warmup"));
         boolean met;
         try (var cluster =
@@ -63,13 +61,12 @@ public final class GreyFailures {
                         Files.createTempDirectory(given.folder(), "grey-"),
                         3,
                         Network.NAMESPACES)) {
-            met = new GreyFailures(cluster).run(warmUp, rounds, steady);
+            met = new GreyFailures(cluster).run(warmUp, rounds);
         }
         System.exit(met ? 0 : 1);
     }
 
-    private boolean run(Duration warmUp, int rounds, Duration steady)
-            throws IOException, InterruptedException {
+    private boolean run(Duration warmUp, int rounds) throws IOException, InterruptedException {
         out.println("Machine: " + Machine.describe());
         for (String server : cluster.servers()) {
             disks.put(server, FsyncDelay.make(cluster.folder(server).resolve("fsync")));
@@ -77,32 +74,24 @@ public final class GreyFailures {
             apis.put(server, cluster.report(server));
         }
         cluster.startAll();
-        countElections("from a cold start", warmUp);
+        warmUp(warmUp);
         for (Fault fault : Fault.values()) {
             measure(fault, rounds);
         }
-        for (FsyncDelay disk : disks.values()) {
-            disk.set(Duration.ofMillis(200));
-        }
-        countElections("with 200 ms syncs on all", steady);
         apis.values().forEach(ServerReport::close);
         out.println(Measurement.HEADER);
         results.forEach(result -> out.println(result.row()));
         return results.stream().allMatch(Measurement::met);
     }
 
-    private void countElections(String condition, Duration time) throws InterruptedException {
+    private void warmUp(Duration time) throws InterruptedException {
         double before = term();
         try (var writers = Writers.start(List.copyOf(apis.values()))) {
             double rate = writers.measureRate(time);
-            out.printf(
-                    Locale.ROOT,
-                    "%s: %.0f writes/s, %d failed%n",
-                    condition,
-                    rate,
-                    writers.failed());
+            out.printf(Locale.ROOT, "warm-up: %.0f writes/s, %d failed%n", rate, writers.failed());
         }
-        String name = "elections in %d s of full load %s".formatted(time.toSeconds(), condition);
+        String name =
+                "elections in %d s of full load from a cold start".formatted(time.toSeconds());
         results.add(new Measurement(name, "", 1, List.of(term() - before)));
     }
 

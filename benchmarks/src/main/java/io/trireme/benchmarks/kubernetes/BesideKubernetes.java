@@ -27,12 +27,10 @@ public final class BesideKubernetes implements AutoCloseable {
                     Map.entry("runs", "1"),
                     Map.entry("starts", "1"),
                     Map.entry("warmup", "0"),
-                    Map.entry("jit-warmup", "0"),
                     Map.entry("idle", "120"),
                     Map.entry("client-warmup", "2"),
                     Map.entry("minutes", "120"),
                     Map.entry("seconds", "20"),
-                    Map.entry("creates", "0"),
                     Map.entry("listed", "5000"),
                     Map.entry("watchers", "500"),
                     Map.entry("nodes", "1000"),
@@ -72,7 +70,6 @@ public final class BesideKubernetes implements AutoCloseable {
             comparison.run(
                     given.countOrNone("client-warmup"),
                     given.count("starts"),
-                    given.countOrNone("jit-warmup"),
                     given.countOrNone("warmup"),
                     given.countOrNone("runs"));
             passed = comparison.passed();
@@ -80,12 +77,7 @@ public final class BesideKubernetes implements AutoCloseable {
         System.exit(passed ? 0 : 1);
     }
 
-    private void run(
-            int clientWarmUpSeconds,
-            int coldRounds,
-            int jitRounds,
-            int warmUpRounds,
-            int warmRounds)
+    private void run(int clientWarmUpSeconds, int coldRounds, int warmUpRounds, int warmRounds)
             throws IOException, InterruptedException {
         System.out.println("Machine: " + Machine.describe());
         if (sides.contains(Side.KUBERNETES)) {
@@ -106,9 +98,6 @@ public final class BesideKubernetes implements AutoCloseable {
                     }
                 }
             }
-            if (sides.contains(Side.TRIREME)) {
-                warmUpJit(jitRounds);
-            }
             for (int round = 1; round <= warmUpRounds; round++) {
                 round(sides, repeated(), "warm-up " + round, new Results());
             }
@@ -128,22 +117,6 @@ public final class BesideKubernetes implements AutoCloseable {
             measure(row, side, "client warm-up", new Results());
         }
         running.remove(side).close();
-    }
-
-    /** Only Trireme needs this, so it adds no objects. */
-    private void warmUpJit(int rounds) throws IOException, InterruptedException {
-        for (int round = 1; round <= rounds && hasTime(); round++) {
-            String label = "JIT warm-up " + round;
-            if (rows.stream().anyMatch(Row::addsObjects)) {
-                double rate = running.get(Side.TRIREME).dryRunPodCreates();
-                print(label, Side.TRIREME, "dry-run pod creates: " + Markdown.number(rate) + "/s");
-            }
-            for (Row row : rows) {
-                if (!row.addsObjects() && hasTime()) {
-                    measure(row, Side.TRIREME, label, new Results());
-                }
-            }
-        }
     }
 
     private void startAndMeasure(Side side, String label) throws IOException, InterruptedException {

@@ -3,17 +3,14 @@ package io.trireme.benchmarks.kubernetes;
 import io.trireme.benchmarks.ProcessMemory;
 import io.trireme.benchmarks.api.Calls;
 import io.trireme.benchmarks.api.HttpConnections;
-import io.trireme.benchmarks.api.ListTimes;
 import io.trireme.benchmarks.api.NumberedObjects;
-import io.trireme.benchmarks.api.Protocol;
+import io.trireme.benchmarks.api.TimedList;
 import io.trireme.benchmarks.api.WatchLoad;
 import io.trireme.benchmarks.controlplane.MeasuredControlPlane;
 import io.trireme.benchmarks.etcd.StoreClient;
 import io.trireme.benchmarks.kubernetes.Meter.Work;
 import io.trireme.benchmarks.load.ClosedLoop;
 import io.trireme.benchmarks.load.Medians;
-import io.trireme.benchmarks.load.PhaseResult;
-import io.trireme.benchmarks.scheduling.PodWorkload;
 import io.trireme.benchmarks.scheduling.SchedulingClient;
 
 import java.io.IOException;
@@ -56,7 +53,7 @@ final class Loads implements AutoCloseable {
     /** Creates the namespaces. Closes the control plane if that fails. */
     static Loads open(MeasuredControlPlane controlPlane, Sizes sizes)
             throws IOException, InterruptedException {
-        try (var connection = HttpConnections.open(controlPlane, 1, Protocol.JSON)) {
+        try (var connection = HttpConnections.open(controlPlane, 1)) {
             for (String namespace : List.of("default", CREATED, LISTED)) {
                 NumberedObjects.createNamespace(connection, namespace);
             }
@@ -73,22 +70,14 @@ final class Loads implements AutoCloseable {
 
     /** Creates ConfigMaps for a time, and returns how many a second. */
     double createConfigMapsFor(Duration length) throws IOException, InterruptedException {
-        try (var connections = connect(Protocol.PROTOBUF)) {
+        try (var connections = connect()) {
             return closedLoop(CLIENTS, Duration.ZERO, length, configMaps.create(connections))
                     .value();
         }
     }
 
-    /** Runs the code of a create without adding objects, and returns the creates a second. */
-    double dryRunPodCreates() throws IOException, InterruptedException {
-        try (var connections = connect(Protocol.PROTOBUF)) {
-            return closedLoop(CLIENTS, Duration.ZERO, sizes.length(), pods.dryRun(connections))
-                    .value();
-        }
-    }
-
-    private HttpConnections connect(Protocol protocol) throws IOException, InterruptedException {
-        return HttpConnections.open(controlPlane, CLIENTS, protocol);
+    private HttpConnections connect() throws IOException, InterruptedException {
+        return HttpConnections.open(controlPlane, CLIENTS);
     }
 
     Sample measure(Row row, Meter meter)
@@ -96,11 +85,11 @@ final class Loads implements AutoCloseable {
         // Wait before connecting: kube-apiserver closes a new connection that is silent for 32 s.
         meter.awaitIdleSide();
         return switch (row) {
-            case CONFIGMAP, CONFIGMAP_PROTOBUF -> create(configMaps, row.protocol(), meter);
-            case POD, POD_PROTOBUF -> create(pods, row.protocol(), meter);
-            case GET, GET_PROTOBUF -> get(row.protocol(), meter);
-            case LIST, LIST_PROTOBUF -> list(row.protocol(), meter);
-            case WATCH, WATCH_PROTOBUF -> watch(row.protocol(), meter);
+            case CONFIGMAP_PROTOBUF -> create(configMaps, meter);
+            case POD_PROTOBUF -> create(pods, meter);
+            case GET_PROTOBUF -> get(meter);
+            case LIST_PROTOBUF -> list(meter);
+            case WATCH_PROTOBUF -> watch(meter);
             case NODES -> meter.measure(this::createNodes);
             case SCHEDULE -> schedule(meter);
             case DROPPED_EVENTS -> droppedEvents();
@@ -118,32 +107,22 @@ final class Loads implements AutoCloseable {
         };
     }
 
-    private Sample create(NumberedObjects objects, Protocol protocol, Meter meter)
+    private Sample create(NumberedObjects objects, Meter meter)
             throws IOException, InterruptedException, ExecutionException {
-        try (var connections = connect(protocol)) {
-            if (sizes.creates() == 0) {
-                return closedLoop(CLIENTS, objects.create(connections), meter);
-            }
-            return meter.measure(() -> {
-                long start = System.nanoTime();
-                objects.growTo(connections, objects.count() + sizes.creates());
-                return new Work(
-                        sizes.creates() * 1e9 / (System.nanoTime() - start), sizes.creates());
-            });
+        try (var connections = connect()) {
+            return closedLoop(CLIENTS, objects.create(connections), meter);
         }
     }
 
-    private Sample get(Protocol protocol, Meter meter)
-            throws IOException, InterruptedException, ExecutionException {
-        try (var connections = connect(protocol)) {
+    private Sample get(Meter meter) throws IOException, InterruptedException, ExecutionException {
+        try (var connections = connect()) {
             listed.growTo(connections, 1);
             return closedLoop(CLIENTS, new Calls(connections).get(listed.path(0)), meter);
         }
     }
 
-    private Sample list(Protocol protocol, Meter meter)
-            throws IOException, InterruptedException, ExecutionException {
-        try (var connections = connect(protocol)) {
+    private Sample list(Meter meter) throws IOException, InterruptedException, ExecutionException {
+        try (var connections = connect()) {
             int last = sizes.listed() - 1;
             // The last pod is created alone, so that it has the highest resourceVersion.
             listed.growTo(connections, last);
@@ -152,31 +131,25 @@ final class Loads implements AutoCloseable {
             String path = listed.path() + "?resourceVersion=" + listed.version(connections, last);
             int servers = controlPlane.apiServers().size();
             return meter.measure(() -> {
-                var lists = new ArrayList<ListTimes>();
+                var lists = new ArrayList<Double>();
                 long end = System.nanoTime() + sizes.length().toNanos();
                 while (System.nanoTime() - end < 0) {
-                    lists.add(
-                            ListTimes.take(
-                                    connections,
-                                    lists.size() % servers,
-                                    path,
-                                    protocol.mediaType()));
+                    lists.add(TimedList.millis(connections, lists.size() % servers, path));
                 }
-                return new Work(Medians.of(lists, ListTimes::allMillis), lists.size());
+                return new Work(Medians.of(lists, Double::doubleValue), lists.size());
             });
         }
     }
 
-    private Sample watch(Protocol protocol, Meter meter)
-            throws IOException, InterruptedException, ExecutionException {
+    private Sample watch(Meter meter) throws IOException, InterruptedException, ExecutionException {
         String version;
-        try (var writer = HttpConnections.open(controlPlane, 1, protocol)) {
+        try (var writer = HttpConnections.open(controlPlane, 1)) {
             version = WatchLoad.writeObjects(writer);
         }
-        try (var watchers = HttpConnections.open(controlPlane, sizes.watchers(), protocol)) {
+        try (var watchers = HttpConnections.open(controlPlane, sizes.watchers())) {
             var load = new WatchLoad(watchers);
             load.open(version);
-            try (var writers = connect(protocol)) {
+            try (var writers = connect()) {
                 return meter.measure(() -> {
                     var result = load.run(writers, CHANGES_PER_SECOND, sizes.length());
                     return new Work(result.latencies().millis(0.99), result.changes());
@@ -204,9 +177,7 @@ final class Loads implements AutoCloseable {
             Duration taken = Duration.ZERO;
             while (taken.compareTo(sizes.length()) < 0
                     && bound + sizes.scheduled() <= PODS_PER_NODE_MAX * sizes.nodes()) {
-                taken =
-                        taken.plus(
-                                scheduling.schedule(PodWorkload.PLAIN, sizes.scheduled()).bound());
+                taken = taken.plus(scheduling.schedule(sizes.scheduled()));
                 count += sizes.scheduled();
                 bound += sizes.scheduled();
             }
@@ -233,7 +204,7 @@ final class Loads implements AutoCloseable {
             int clients, Duration lead, Duration length, ClosedLoop.Call call)
             throws InterruptedException {
         var sent = new LongAdder();
-        PhaseResult result =
+        var result =
                 ClosedLoop.run(
                         clients,
                         lead,

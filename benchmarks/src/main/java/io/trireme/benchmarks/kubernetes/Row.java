@@ -1,7 +1,5 @@
 package io.trireme.benchmarks.kubernetes;
 
-import io.trireme.benchmarks.api.Protocol;
-
 import java.util.Locale;
 import java.util.OptionalDouble;
 
@@ -15,11 +13,7 @@ enum Row {
     NODES(Unit.PER_SECOND, 2),
     SCHEDULE(Unit.PER_SECOND, 6),
     DROPPED_EVENTS(Unit.PERCENT),
-    CONFIGMAP(Unit.PER_SECOND, 8),
-    POD(Unit.PER_SECOND, 5),
-    GET(Unit.PER_SECOND, 10),
-    LIST(Unit.MILLISECONDS, 10),
-    WATCH(Unit.MILLISECONDS, 10),
+
     PUT_1(Unit.PER_SECOND, 1),
     PUT_64(Unit.PER_SECOND, 2),
     PUT_1000(Unit.PER_SECOND, 2),
@@ -57,47 +51,25 @@ enum Row {
         this.goal = OptionalDouble.empty();
     }
 
-    Protocol protocol() {
-        return name().endsWith("_PROTOBUF") ? Protocol.PROTOBUF : Protocol.JSON;
-    }
-
     /** Whether it has a meaning only in a cluster's first round. */
     boolean isMeasuredOnce() {
         return this == NODES;
     }
 
-    boolean addsObjects() {
-        return switch (this) {
-            case CONFIGMAP,
-                    CONFIGMAP_PROTOBUF,
-                    POD,
-                    POD_PROTOBUF,
-                    NODES,
-                    SCHEDULE,
-                    DROPPED_EVENTS ->
-                    true;
-            default -> false;
-        };
-    }
-
     String title(Sizes sizes) {
-        String form = protocol() == Protocol.PROTOBUF ? "protobuf: " : "JSON: ";
         return switch (this) {
-            case CONFIGMAP, CONFIGMAP_PROTOBUF -> form + "create a 1 KiB ConfigMap, 64 clients";
-            case POD, POD_PROTOBUF -> form + "create a pod, 64 clients";
-            case GET, GET_PROTOBUF -> form + "GET a pod, 64 clients";
-            case LIST, LIST_PROTOBUF ->
-                    form + String.format(Locale.ROOT, "LIST %,d pods, median", sizes.listed());
-            case WATCH, WATCH_PROTOBUF ->
-                    form
-                            + String.format(
-                                    Locale.ROOT,
-                                    "%,d watchers, 100 changes a second, p99",
-                                    sizes.watchers());
-            case NODES ->
+            case CONFIGMAP_PROTOBUF -> "create a 1 KiB ConfigMap, 64 clients";
+            case POD_PROTOBUF -> "create a pod, 64 clients";
+            case GET_PROTOBUF -> "GET a pod, 64 clients";
+            case LIST_PROTOBUF ->
+                    String.format(Locale.ROOT, "LIST %,d pods, median", sizes.listed());
+            case WATCH_PROTOBUF ->
                     String.format(
-                            Locale.ROOT, "protobuf: create the first %,d Nodes", sizes.nodes());
-            case SCHEDULE -> "protobuf: create and bind pods on them";
+                            Locale.ROOT,
+                            "%,d watchers, 100 changes a second, p99",
+                            sizes.watchers());
+            case NODES -> String.format(Locale.ROOT, "create the first %,d Nodes", sizes.nodes());
+            case SCHEDULE -> "create and bind pods on them";
             case DROPPED_EVENTS -> "bindings whose Event was dropped";
             case OBJECTS -> "pods and ConfigMaps held by then";
             case PUT_1 -> "etcd puts, 1 client";

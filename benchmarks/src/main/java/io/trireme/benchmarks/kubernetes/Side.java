@@ -26,16 +26,8 @@ enum Side {
     /** Starts the control plane and waits until its API servers and a scheduler are ready. */
     MeasuredControlPlane start(Path programs, Path parent)
             throws IOException, InterruptedException {
-        if (this == TRIREME) {
-            return TriremeControlPlane.start(parent, SchedulingClient.SETTINGS);
-        }
-        var stock = StockControlPlane.start(programs, parent);
-        try {
-            stock.startSchedulers();
-            return stock;
-        } catch (IOException | InterruptedException | RuntimeException e) {
-            stock.close();
-            throw e;
-        }
+        return this == TRIREME
+                ? TriremeControlPlane.start(parent, SchedulingClient.SETTINGS)
+                : StockControlPlane.start(programs, parent);
     }
 }

@@ -9,11 +9,10 @@ import java.time.Duration;
  * The amount of work in one measurement.
  *
  * @param length of a load
- * @param creates objects that each create row adds; 0 to create for {@code length}
  * @param listed pods in a list
  * @param scheduled pods in a batch that is created and bound
  */
-record Sizes(Duration length, int creates, int listed, int watchers, int nodes, int scheduled) {
+record Sizes(Duration length, int listed, int watchers, int nodes, int scheduled) {
     private static final int NODES_MIN = 10;
 
     Sizes {
@@ -25,7 +24,6 @@ record Sizes(Duration length, int creates, int listed, int watchers, int nodes, 
     static Sizes of(Arguments given) {
         return new Sizes(
                 Duration.ofSeconds(given.count("seconds")),
-                given.countOrNone("creates"),
                 given.count("listed"),
                 given.count("watchers"),
                 given.count("nodes"),
@@ -34,6 +32,6 @@ record Sizes(Duration length, int creates, int listed, int watchers, int nodes, 
 
     /** A short round that runs all of the client's code. */
     static Sizes clientWarmUp(int seconds) {
-        return new Sizes(Duration.ofSeconds(seconds), 0, 100, 100, 100, 200);
+        return new Sizes(Duration.ofSeconds(seconds), 100, 100, 100, 200);
     }
 }

@@ -45,7 +45,7 @@ public record Arguments(SortedMap<String, String> values) {
      * @throws BadArgumentException if it is no number from 1 to two thousand millions
      */
     public int count(String name) {
-        return parseCount(name, values.get(name), 1);
+        return parseCount(name, 1);
     }
 
     /**
@@ -54,13 +54,14 @@ public record Arguments(SortedMap<String, String> values) {
      * @throws BadArgumentException if it is no number from 0 to two thousand millions
      */
     public int countOrNone(String name) {
-        return parseCount(name, values.get(name), 0);
+        return parseCount(name, 0);
     }
 
     /**
      * @throws BadArgumentException if the value is no number, or less than the minimum
      */
-    public static int parseCount(String name, String value, int min) {
+    private int parseCount(String name, int min) {
+        String value = values.get(name);
         int count;
         try {
             count = Integer.parseInt(value);
@@ -85,11 +86,6 @@ public record Arguments(SortedMap<String, String> values) {
                 .collect(Collectors.toCollection(() -> EnumSet.noneOf(type)));
     }
 
-    /** As {@link #some}, for a single constant. */
-    public <E extends Enum<E>> E one(String name, Class<E> type) {
-        return constant(name, values.get(name), type);
-    }
-
     private static <E extends Enum<E>> E constant(String name, String value, Class<E> type) {
         return EnumSet.allOf(type).stream()
                 .filter(constant -> constant.name().equalsIgnoreCase(value))
@@ -106,17 +102,13 @@ public record Arguments(SortedMap<String, String> values) {
                 .collect(Collectors.joining(","));
     }
 
-    /** Made if it is not there. */
-    public Path folder() {
-        return createDirectory(values.get(FOLDER));
-    }
-
     /**
-     * Creates a directory that the user has named, unless it exists.
+     * The directory of {@code folder=}, which is created unless it exists.
      *
      * @throws BadArgumentException if that fails
      */
-    public static Path createDirectory(String path) {
+    public Path folder() {
+        String path = values.get(FOLDER);
         try {
             return Files.createDirectories(Path.of(path));
         } catch (IOException e) {

@@ -16,7 +16,7 @@ public final class ClosedLoop {
     private final long countFromNanos;
     private final long endNanos;
     private final CountDownLatch ended;
-    private final LatencyHistogram latencies = new LatencyHistogram();
+    private final LongAdder counted = new LongAdder();
     private final LongAdder errors = new LongAdder();
 
     /** Sends a client's next call, without blocking. */
@@ -35,6 +35,11 @@ public final class ClosedLoop {
         void ended(boolean failed);
     }
 
+    /**
+     * @param errors calls that failed; they are not in the rate
+     */
+    public record Result(double perSecond, long errors) {}
+
     private ClosedLoop(int clients, Duration lead, Duration length, Call call) {
         this.call = call;
         this.countFromNanos = System.nanoTime() + lead.toNanos();
@@ -47,19 +52,9 @@ public final class ClosedLoop {
      *
      * @param lead how long it runs before it counts
      * @param length how long it counts
+     * @throws IllegalStateException if no call succeeded in that time
      */
-    public static PhaseResult run(int clients, Duration lead, Duration length, Call call)
-            throws InterruptedException {
-        var loop = drive(clients, lead, length, call);
-        return PhaseResult.of(loop.latencies, (double) length.toNanos() / 1e9, loop.errors.sum());
-    }
-
-    /** Runs a load that does not count, whatever is answered. */
-    public static void warmUp(int clients, Duration length, Call call) throws InterruptedException {
-        drive(clients, Duration.ZERO, length, call);
-    }
-
-    private static ClosedLoop drive(int clients, Duration lead, Duration length, Call call)
+    public static Result run(int clients, Duration lead, Duration length, Call call)
             throws InterruptedException {
         var loop = new ClosedLoop(clients, lead, length, call);
         for (int client = 0; client < clients; client++) {
@@ -70,24 +65,26 @@ public final class ClosedLoop {
             throw new IllegalStateException(
                     loop.ended.getCount() + " calls have not ended after " + limit + " s");
         }
-        return loop;
+        if (loop.counted.sum() == 0) {
+            throw new IllegalStateException("no call succeeded, and " + loop.errors + " failed");
+        }
+        return new Result(loop.counted.sum() * 1e9 / length.toNanos(), loop.errors.sum());
     }
 
     private void next(int client) {
-        long began = System.nanoTime();
-        if (began - endNanos >= 0) {
+        if (System.nanoTime() - endNanos >= 0) {
             ended.countDown();
             return;
         }
-        call.send(client, failed -> ended(client, began, failed));
+        call.send(client, failed -> ended(client, failed));
     }
 
-    private void ended(int client, long beganNanos, boolean failed) {
+    private void ended(int client, boolean failed) {
         long now = System.nanoTime();
         if (failed) {
             errors.increment();
         } else if (now - countFromNanos >= 0 && now - endNanos < 0) {
-            latencies.add(now - beganNanos);
+            counted.increment();
         }
         next(client);
     }

@@ -14,8 +14,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What a {@link PowerCut} costs an application, with each value of {@code node-failover}, and
- * whether saturated cores pass for one. The exit code is 1 if a goal is missed.
+ * What a {@link PowerCut} costs an application, with each value of {@code node-failover}. The exit
+ * code is 1 if a goal is missed.
  */
 public final class NodeFailoverTime {
     private enum Preset {
@@ -31,19 +31,10 @@ public final class NodeFailoverTime {
     }
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        String spinners = String.valueOf(4 * Runtime.getRuntime().availableProcessors());
         var given =
                 Arguments.parse(
-                        arguments,
-                        Map.of(
-                                "rounds",
-                                "3",
-                                "minutes",
-                                "30",
-                                "spinners",
-                                spinners,
-                                "presets",
-                                Arguments.all(Preset.class)));
+                        arguments, Map.of("rounds", "3", "presets", Arguments.all(Preset.class)));
+
         System.out.println("Machine: " + Machine.describe());
         var benchmark = new NodeFailoverTime(given);
         for (Preset preset : given.some("presets", Preset.class)) {
@@ -56,13 +47,7 @@ public final class NodeFailoverTime {
 
     private void measure(Preset preset) throws IOException, InterruptedException {
         String name = preset.name().toLowerCase(Locale.ROOT);
-        int rounds = given.countOrNone("rounds");
-        int minutes = given.countOrNone("minutes");
-        int spinners = given.countOrNone("spinners");
-        boolean saturates = preset == Preset.STANDARD && minutes > 0;
-        if (rounds == 0 && !saturates) {
-            return;
-        }
+        int rounds = given.count("rounds");
         try (var cluster =
                 RunningCluster.up(
                         TriremeScript.require(),
@@ -71,12 +56,6 @@ public final class NodeFailoverTime {
                         3,
                         "containerd",
                         "--set=node-failover=" + name)) {
-            if (saturates) {
-                results.addAll(new FalseAlarms(cluster).count(minutes, spinners));
-            }
-            if (rounds == 0) {
-                return;
-            }
             var requests = new ArrayList<Double>();
             var slices = new ArrayList<Double>();
             var replacements = new ArrayList<Double>();

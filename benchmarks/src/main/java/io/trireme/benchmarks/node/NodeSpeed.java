@@ -39,14 +39,6 @@ public final class NodeSpeed {
                     .map(process -> process.info().totalCpuDuration().orElseThrow())
                     .reduce(Duration.ZERO, Duration::plus);
         }
-
-        double residentMiB() throws IOException {
-            double sum = 0;
-            for (var process : processes.get()) {
-                sum += ProcessMemory.of(process.pid()).rssMiB();
-            }
-            return sum;
-        }
     }
 
     private record Result(Percentiles start, double residentMiB, double cpuPercent) {}
@@ -162,7 +154,7 @@ public final class NodeSpeed {
             var result =
                     new Result(
                             Percentiles.of(subject.startMillis(), Double::doubleValue),
-                            subject.residentMiB(),
+                            ProcessMemory.residentMiB(subject.processes().get()),
                             percent);
             System.out.printf(
                     Locale.ROOT,

@@ -1,4 +1,5 @@
 /**
- * The agent beside the stock kubelet, kube-proxy and CoreDNS, on two nodes of one local cluster.
+ * Benchmarks on nodes with containerd: the agent beside the stock kubelet, kube-proxy and CoreDNS,
+ * and the failover after a power cut.
  */
 package io.trireme.benchmarks.node;

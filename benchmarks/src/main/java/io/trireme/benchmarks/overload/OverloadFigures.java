@@ -10,10 +10,7 @@ import java.util.Map;
 /** The overload benchmark. Its arguments and method are in benchmarks/README.md. */
 public final class OverloadFigures {
     private enum Phase {
-        SECRETS,
         SMALL,
-        GROWTH,
-        IDLE,
         FLOOD,
         RETRIES
     }
@@ -27,23 +24,13 @@ public final class OverloadFigures {
                         arguments,
                         Map.of(
                                 "phases",
-                                "secrets,small,growth,idle,flood,retries",
+                                Arguments.all(Phase.class),
                                 "writes",
                                 Arguments.all(RetryStorm.Writes.class),
                                 "warmup",
                                 "60",
                                 "max",
                                 "1000000",
-                                "lists",
-                                "20",
-                                "objects",
-                                "5000",
-                                "crds",
-                                "400",
-                                "settle",
-                                "90",
-                                "idle",
-                                "30",
                                 "seconds",
                                 "10"));
         var phases = given.some("phases", Phase.class);
@@ -60,18 +47,9 @@ public final class OverloadFigures {
 
     private static List<Figure> measure(Phase phase, Arguments given) throws Exception {
         return switch (phase) {
-            case SECRETS -> FullStore.measure(given.count("max"), given.count("lists"));
             case SMALL -> FullHeap.measure(given.count("max"));
-            case GROWTH -> Growth.measure(given.count("objects"));
-            case IDLE ->
-                    IdleDefinitions.measure(
-                            given.count("crds"), seconds(given, "settle"), seconds(given, "idle"));
             case RETRIES -> RetryStorm.measure(given);
-            case FLOOD -> TenantFlood.measure(seconds(given, "seconds"));
+            case FLOOD -> TenantFlood.measure(Duration.ofSeconds(given.count("seconds")));
         };
-    }
-
-    private static Duration seconds(Arguments given, String name) {
-        return Duration.ofSeconds(given.count(name));
     }
 }

@@ -2,7 +2,6 @@ package io.trireme.benchmarks.overload;
 
 import io.trireme.benchmarks.api.Calls;
 import io.trireme.benchmarks.api.HttpConnections;
-import io.trireme.benchmarks.api.Protocol;
 import io.trireme.benchmarks.controlplane.TriremeControlPlane;
 import io.trireme.benchmarks.etcd.StoreClient;
 import io.trireme.benchmarks.load.Arguments;
@@ -67,9 +66,7 @@ final class RetryStorm {
                                             "etcd transactions",
                                             limit -> store.writes(TRANSACTION_PUTS, limit));
                             case CREATE -> {
-                                try (var api =
-                                        HttpConnections.open(
-                                                servers, CONNECTIONS, Protocol.PROTOBUF)) {
+                                try (var api = HttpConnections.open(servers, CONNECTIONS)) {
                                     yield storm.run(
                                             "ConfigMap creates", new Calls(api)::createWithin);
                                 }

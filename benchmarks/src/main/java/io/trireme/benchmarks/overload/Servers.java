@@ -21,47 +21,6 @@ record Servers(RunningCluster cluster) implements AutoCloseable {
         return ApiCaller.admin(cluster, cluster.apiAddress(leader));
     }
 
-    ProcessHandle first() throws IOException {
-        return cluster.process(cluster.servers().getFirst());
-    }
-
-    /** Kills all servers and starts them again. Returns the seconds until all are ready. */
-    double restart() throws Exception {
-        var names = cluster.servers();
-        for (String name : names) {
-            cluster.kill(name);
-        }
-        long start = System.nanoTime();
-        try (var up = cluster.start("up", "--servers=" + names.size(), "--nodes=0", "--wait=300")) {
-            for (String name : names) {
-                awaitReady(name, start);
-            }
-            double seconds = secondsSince(start);
-            up.await(LIMIT).requireSuccess();
-            return seconds;
-        }
-    }
-
-    private void awaitReady(String name, long start) throws IOException, InterruptedException {
-        try (var admin = ApiCaller.admin(cluster, cluster.apiAddress(name))) {
-            while (!ready(admin)) {
-                if (System.nanoTime() - start > LIMIT.toNanos()) {
-                    throw new IOException(name + " is not ready after " + LIMIT);
-                }
-                Thread.sleep(100);
-            }
-        }
-    }
-
-    private static boolean ready(ApiCaller admin) throws InterruptedException {
-        try {
-            return admin.get("/readyz") == 200;
-        } catch (IOException _) {
-            // The server does not listen yet.
-            return false;
-        }
-    }
-
     static double secondsSince(long nanos) {
         return (System.nanoTime() - nanos) / 1e9;
     }

@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.benchmarks.controlplane.MeasuredControlPlane;
 import io.trireme.benchmarks.load.LatencyHistogram;
-import io.trireme.benchmarks.scheduling.PodWorkload;
+import io.trireme.benchmarks.scheduling.PlainPods;
 import io.trireme.client.DeleteOptions;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
@@ -87,7 +87,7 @@ final class ApiProbe {
         var pods = clients.resource(user, Pod.class);
         var nodes = clients.resource(user, Node.class);
         var key = new ObjectKey(Population.namespace(step), "probe-" + user);
-        Pod pod = PodWorkload.PLAIN.pod(key.namespace(), key.name(), "probe");
+        Pod pod = PlainPods.of(key.namespace(), key.name(), "probe");
         long created = System.nanoTime();
         time(mutating, () -> pods.create(pod));
         boolean running = false;

@@ -1,8 +1,7 @@
 package io.trireme.benchmarks.scale;
 
 import io.trireme.benchmarks.api.HttpConnections;
-import io.trireme.benchmarks.api.ListTimes;
-import io.trireme.benchmarks.api.Protocol;
+import io.trireme.benchmarks.api.TimedList;
 import io.trireme.benchmarks.controlplane.MeasuredControlPlane;
 
 import java.io.IOException;
@@ -30,15 +29,14 @@ final class ListProbe {
         int servers = controlPlane.apiServers().size();
         long end = System.nanoTime() + length.toNanos();
         double slowest = 0;
-        try (var connections = HttpConnections.open(controlPlane, servers, Protocol.PROTOBUF)) {
+        try (var connections = HttpConnections.open(controlPlane, servers)) {
             for (int i = 0; i < paths.size() || System.nanoTime() - end < 0; i++) {
-                var list =
-                        ListTimes.take(
+                double millis =
+                        TimedList.millis(
                                 connections,
                                 i / paths.size() % servers,
-                                paths.get(i % paths.size()),
-                                Protocol.PROTOBUF.mediaType());
-                slowest = Math.max(slowest, list.allMillis());
+                                paths.get(i % paths.size()));
+                slowest = Math.max(slowest, millis);
                 Thread.sleep(PAUSE);
             }
         }

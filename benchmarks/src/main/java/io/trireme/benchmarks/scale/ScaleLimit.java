@@ -1,6 +1,5 @@
 package io.trireme.benchmarks.scale;
 
-import io.trireme.benchmarks.LeaderLoss;
 import io.trireme.benchmarks.Machine;
 import io.trireme.benchmarks.Measurement;
 import io.trireme.benchmarks.ProcessMemory;
@@ -181,7 +180,7 @@ public final class ScaleLimit {
         print(latencies.describe());
         var resident = new ArrayList<Double>();
         for (ProcessHandle server : controlPlane.processes()) {
-            resident.add(ProcessMemory.of(server.pid()).rssMiB());
+            resident.add(ProcessMemory.residentMiB(List.of(server)));
         }
         int notReady = population.nodesNotReady();
         var heaps = new StepResult.Heaps(heapBefore, heapWithNodes, liveHeaps());
@@ -226,7 +225,7 @@ public final class ScaleLimit {
     }
 
     private void failOver() throws IOException, InterruptedException {
-        List<Measurement> losses = LeaderLoss.measureLast(controlPlane.cluster(), System.out);
+        List<Measurement> losses = LeaderLoss.measure(controlPlane.cluster(), System.out);
         System.out.println("\n" + Measurement.HEADER);
         losses.forEach(loss -> System.out.println(loss.row()));
     }

@@ -11,13 +11,12 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
 import io.trireme.benchmarks.api.HttpConnections;
-import io.trireme.benchmarks.api.Protocol;
+import io.trireme.benchmarks.api.Protobuf;
 import io.trireme.benchmarks.controlplane.MeasuredControlPlane;
 import io.trireme.benchmarks.load.Parallel;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
-import io.trireme.client.DeleteOptions;
 import io.trireme.client.ListOptions;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
@@ -31,7 +30,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -45,6 +43,7 @@ public final class SchedulingClient implements AutoCloseable {
 
     private static final int CALLERS = 32;
     private static final int GROUP_SIZE_MAX = 100;
+    private static final int ZONES = 10;
     private static final String NAMESPACE = "default";
     private static final String PODS = "/api/v1/namespaces/" + NAMESPACE + "/pods";
     private static final String NODE_PREFIX = "node-";
@@ -55,20 +54,6 @@ public final class SchedulingClient implements AutoCloseable {
     private final List<HttpTransport> transports = new ArrayList<>();
     private final int nodes;
     private int rounds;
-
-    /**
-     * The cost of one round of pods.
-     *
-     * @param created from the first create until the last one was acknowledged
-     * @param bound from the first create until the last binding was seen
-     * @param cpu of the whole control plane in that time
-     * @param satisfied whether the bindings obey the pods' constraints
-     */
-    public record Round(Duration created, Duration bound, Duration cpu, boolean satisfied) {}
-
-    private interface Call {
-        void run(ApiClient client, int number) throws InterruptedException;
-    }
 
     public SchedulingClient(MeasuredControlPlane controlPlane, int nodes) throws IOException {
         this.controlPlane = controlPlane;
@@ -83,7 +68,7 @@ public final class SchedulingClient implements AutoCloseable {
     public Duration createNodes() throws IOException, InterruptedException, ExecutionException {
         List<byte[]> bodies =
                 IntStream.range(0, nodes).mapToObj(number -> encode(node(number))).toList();
-        try (var connections = HttpConnections.open(controlPlane, CALLERS, Protocol.PROTOBUF)) {
+        try (var connections = HttpConnections.open(controlPlane, CALLERS)) {
             long start = System.nanoTime();
             Parallel.run(
                     CALLERS,
@@ -95,7 +80,7 @@ public final class SchedulingClient implements AutoCloseable {
     }
 
     private static byte[] encode(HasMetadata object) {
-        return Protocol.PROTOBUF.encode(new String(ObjectCodec.write(object), UTF_8));
+        return Protobuf.encode(new String(ObjectCodec.write(object), UTF_8));
     }
 
     /**
@@ -119,10 +104,12 @@ public final class SchedulingClient implements AutoCloseable {
         }
         // Admission taints every new node as not ready.
         byte[] untaint = "{\"spec\":{\"taints\":null}}".getBytes(UTF_8);
-        inParallel(
+        Parallel.run(
+                CALLERS,
                 nodes,
-                (client, number) ->
-                        client.resource(Node.class)
+                (caller, number) ->
+                        client(caller)
+                                .resource(Node.class)
                                 .patch(
                                         ObjectKey.clusterScoped(NODE_PREFIX + number),
                                         PatchType.MERGE,
@@ -149,8 +136,8 @@ public final class SchedulingClient implements AutoCloseable {
         return new NodeBuilder()
                 .withNewMetadata()
                 .withName(name)
-                .addToLabels(PodWorkload.HOSTNAME, name)
-                .addToLabels(PodWorkload.ZONE, "zone-" + number % PodWorkload.ZONES)
+                .addToLabels("kubernetes.io/hostname", name)
+                .addToLabels("topology.kubernetes.io/zone", "zone-" + number % ZONES)
                 .endMetadata()
                 .withNewStatus()
                 .withCapacity(resources)
@@ -163,17 +150,17 @@ public final class SchedulingClient implements AutoCloseable {
                 .build();
     }
 
-    /** Creates pods and waits until all are bound. */
-    public Round schedule(PodWorkload workload, int pods)
+    /** Creates pods, and returns the time until the last binding was seen. */
+    public Duration schedule(int pods)
             throws IOException, InterruptedException, ExecutionException {
         connect();
         rounds++;
-        String prefix = prefix();
+        String prefix = "round-" + rounds + "-";
         int groupSize = Math.min(GROUP_SIZE_MAX, nodes / 2);
         // Encoded ahead and sent raw: the client shares the cores with what it measures.
         var bodies = new ArrayList<byte[]>();
         for (int number = 0; number < pods; number++) {
-            Pod pod = workload.pod(NAMESPACE, prefix + number, prefix + number / groupSize);
+            Pod pod = PlainPods.of(NAMESPACE, prefix + number, prefix + number / groupSize);
             bodies.add(encode(pod));
         }
         var resource = client(0).resource(Pod.class);
@@ -181,20 +168,13 @@ public final class SchedulingClient implements AutoCloseable {
                 resource.list(NAMESPACE, ListOptions.ALL.withPage(1, "")).resourceVersion();
         var bindings = new FutureTask<>(() -> awaitBindings(version, pods));
         Thread.ofVirtual().name("bindings").start(bindings);
-        try (var connections = HttpConnections.open(controlPlane, CALLERS, Protocol.PROTOBUF)) {
-            Duration cpu = controlPlane.cpuTime();
+        try (var connections = HttpConnections.open(controlPlane, CALLERS)) {
             long start = System.nanoTime();
             Parallel.run(
                     CALLERS,
                     pods,
                     (caller, number) -> connections.create(caller, PODS, bodies.get(number)));
-            Duration created = Duration.ofNanos(System.nanoTime() - start);
-            var groups = bindings.get();
-            return new Round(
-                    created,
-                    Duration.ofNanos(System.nanoTime() - start),
-                    controlPlane.cpuTime().minus(cpu),
-                    groups.values().stream().allMatch(workload::isSatisfiedBy));
+            return Duration.ofNanos(bindings.get() - start);
         } finally {
             bindings.cancel(true);
         }
@@ -213,27 +193,11 @@ public final class SchedulingClient implements AutoCloseable {
         return count;
     }
 
-    private String prefix() {
-        return "round-" + rounds + "-";
-    }
-
-    /** Deletes the pods of the last round. */
-    void delete(int pods) throws InterruptedException, ExecutionException {
-        String prefix = prefix();
-        var atOnce = DeleteOptions.DEFAULT.withGracePeriodSeconds(0);
-        inParallel(
-                pods,
-                (client, number) ->
-                        client.resource(Pod.class).delete(NAMESPACE, prefix + number, atOnce));
-    }
-
     /**
-     * Returns the numbers of the nodes of each group's pods. kube-apiserver ends a watch that falls
-     * behind, so it is resumed.
+     * Returns the {@link System#nanoTime} of the last binding. kube-apiserver ends a watch that
+     * falls behind, so it is resumed.
      */
-    private Map<String, List<Integer>> awaitBindings(String since, int pods)
-            throws IOException, InterruptedException {
-        var groups = new HashMap<String, List<Integer>>();
+    private long awaitBindings(String since, int pods) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + LIMIT.toNanos();
         String version = since;
         int bound = 0;
@@ -245,25 +209,14 @@ public final class SchedulingClient implements AutoCloseable {
             var options = new WatchOptions("", "spec.nodeName!=", version, false, LIMIT);
             try (var watch = client(0).resource(Pod.class).watch(NAMESPACE, options)) {
                 for (var event = watch.next(); event.isPresent(); event = watch.next()) {
-                    Pod pod = event.get().object();
-                    version = pod.getMetadata().getResourceVersion();
-                    if (event.get().kind() == WatchedEvent.Kind.ADDED) {
-                        String group = pod.getMetadata().getLabels().get(PodWorkload.GROUP);
-                        String node = pod.getSpec().getNodeName().substring(NODE_PREFIX.length());
-                        groups.computeIfAbsent(group, _ -> new ArrayList<>())
-                                .add(Integer.valueOf(node));
-                        if (++bound == pods) {
-                            break;
-                        }
+                    version = event.get().object().getMetadata().getResourceVersion();
+                    if (event.get().kind() == WatchedEvent.Kind.ADDED && ++bound == pods) {
+                        break;
                     }
                 }
             }
         }
-        return groups;
-    }
-
-    private void inParallel(int count, Call call) throws InterruptedException, ExecutionException {
-        Parallel.run(CALLERS, count, (caller, number) -> call.run(client(caller), number));
+        return System.nanoTime();
     }
 
     private ApiClient client(int caller) {

@@ -4,7 +4,6 @@ import io.trireme.benchmarks.load.Percentiles;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.TreeMap;
 
 /**
  * How long takeovers of one kind took.
@@ -17,8 +16,6 @@ record TakeoverTimes(String name, double goal, List<Double> seconds) {
             | until the successor's first write, after | times | median | p99 | max | goal, p99 | met |
             |---|---|---|---|---|---|---|\
             """;
-
-    private static final double STEP = 0.1;
 
     TakeoverTimes {
         seconds = List.copyOf(seconds);
@@ -44,21 +41,5 @@ record TakeoverTimes(String name, double goal, List<Double> seconds) {
                 of.max(),
                 goal,
                 met() ? "yes" : "**no**");
-    }
-
-    /** One line for each tenth of a second in which there was one. */
-    String histogram() {
-        var counts = new TreeMap<Integer, Integer>();
-        seconds.forEach(one -> counts.merge((int) (one / STEP), 1, Integer::sum));
-        var text = new StringBuilder(name);
-        counts.forEach((step, count) ->
-                text.append(
-                        String.format(
-                                Locale.ROOT,
-                                "%n%5.1f s  %s %d",
-                                step * STEP,
-                                "#".repeat(count),
-                                count)));
-        return text.toString();
     }
 }

@@ -20,12 +20,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * From the loss of the server that leads the controllers to its successor's first write, on three
- * real servers; prints a table and histograms for docs/evidence/benchmarks.md, and the exit code is
- * 1 when this checkout misses a goal. Arguments: {@code kills=} (50), {@code stops=} (20), {@code
- * pauses=} (10); 0 leaves one out. {@code settle=} seconds of work before each loss (0: the server
- * that was lost last has only just started). {@code against=} names another built checkout. The two
- * builds take turns, one cluster at a time, and {@code rounds=} (1) repeats that.
+ * The time from the loss of the controllers' leader to its successor's first write. The arguments
+ * and the method are in benchmarks/README.md.
  */
 public final class Takeovers {
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -33,12 +29,10 @@ public final class Takeovers {
 
     private final RunningCluster cluster;
     private final Build build;
-    private final Duration settle;
     private final PrintStream out;
 
-    private Takeovers(RunningCluster cluster, Build build, Duration settle, PrintStream out) {
+    private Takeovers(RunningCluster cluster, Build build, PrintStream out) {
         this.build = build;
-        this.settle = settle;
         this.cluster = cluster;
         this.out = out;
     }
@@ -107,13 +101,12 @@ public final class Takeovers {
                 Arguments.parse(
                         arguments,
                         Map.of(
-                                "kills", "50", "stops", "20", "pauses", "10", "settle", "0",
-                                "against", "", "rounds", "1"));
+                                "kills", "50", "stops", "20", "pauses", "10", "against", "",
+                                "rounds", "1"));
         var counts = new EnumMap<Loss, Integer>(Loss.class);
         counts.put(Loss.KILLED, given.countOrNone("kills"));
         counts.put(Loss.STOPPED, given.countOrNone("stops"));
         counts.put(Loss.SILENT, given.countOrNone("pauses"));
-        var settle = Duration.ofSeconds(given.countOrNone("settle"));
         var builds = new ArrayList<>(List.of(new Build(TriremeScript.require(), "")));
         String against = given.values().get("against");
         if (!against.isEmpty()) {
@@ -126,14 +119,13 @@ public final class Takeovers {
             for (Build build : round % 2 == 0 ? builds : builds.reversed()) {
                 Path directory = Files.createTempDirectory("trireme-cluster-");
                 try (var cluster = RunningCluster.up(build.script(), directory, 3, 0, "hollow")) {
-                    new Takeovers(cluster, build, settle, out).measure(counts);
+                    new Takeovers(cluster, build, out).measure(counts);
                 }
             }
         }
         var results = builds.stream().flatMap(Build::results).toList();
         out.println("\n" + TakeoverTimes.HEADER);
         results.forEach(result -> out.println(result.row()));
-        results.forEach(result -> out.println("\n" + result.histogram()));
         System.exit(builds.getFirst().results().allMatch(TakeoverTimes::met) ? 0 : 1);
     }
 
@@ -143,16 +135,7 @@ public final class Takeovers {
                 .requireSuccess();
         for (var loss : counts.entrySet()) {
             for (int i = 1; i <= loss.getValue(); i++) {
-                settle();
                 build.add(loss.getKey(), lose(loss.getKey(), i));
-            }
-        }
-    }
-
-    private void settle() throws IOException, InterruptedException {
-        if (settle.isPositive()) {
-            try (var _ = SuccessorWatch.open(cluster, cluster.servers().getFirst())) {
-                Thread.sleep(settle);
             }
         }
     }

@@ -14,7 +14,6 @@ import java.util.Optional;
 class FramesTest {
     private static final BodyTemplate CONFIG_MAP =
             new BodyTemplate(
-                    Protocol.PROTOBUF,
                     """
                     {"apiVersion":"v1","kind":"ConfigMap","metadata":{"resourceVersion":"%s"}}\
                     """

@@ -12,8 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 
 class ResultsTest {
-    private static final Sizes SIZES =
-            new Sizes(Duration.ofSeconds(1), 1, 5_000, 500, 1_000, 2_000);
+    private static final Sizes SIZES = new Sizes(Duration.ofSeconds(1), 5_000, 500, 1_000, 2_000);
 
     private final Results results = new Results();
 
@@ -30,29 +29,29 @@ class ResultsTest {
     @Test
     void lineHasValuesRatioAndEachSidesCost() {
         results.add(
-                Row.GET,
+                Row.GET_PROTOBUF,
                 Side.TRIREME,
                 new Sample(12_000, Optional.of(new Sample.Cost(0.1, 2, 0.5, 0.15))));
         results.add(
-                Row.GET,
+                Row.GET_PROTOBUF,
                 Side.KUBERNETES,
                 new Sample(1_000, Optional.of(new Sample.Cost(1.5, 12, 0.1, 0.07))));
 
         assertEquals(
-                "| JSON: GET a pod, 64 clients | 12,000/s | 1,000/s | 12.0 | 10 | yes | 0.10 / 1.50 | 2.00 / 12.0 | 0.07 / 0.15 | 1 / 1 |",
-                line(Row.GET));
-        assertTrue(results.meetsGoals(Set.of(Row.GET)));
+                "| GET a pod, 64 clients | 12,000/s | 1,000/s | 12.0 | 10 | yes | 0.10 / 1.50 | 2.00 / 12.0 | 0.07 / 0.15 | 1 / 1 |",
+                line(Row.GET_PROTOBUF));
+        assertTrue(results.meetsGoals(Set.of(Row.GET_PROTOBUF)));
     }
 
     @Test
     void ratioOfTimesIsInvertedAndComesFromMedians() {
-        add(Row.LIST, Side.TRIREME, 900, 100, 80);
-        add(Row.LIST, Side.KUBERNETES, 300, 500);
+        add(Row.LIST_PROTOBUF, Side.TRIREME, 900, 100, 80);
+        add(Row.LIST_PROTOBUF, Side.KUBERNETES, 300, 500);
 
         assertEquals(
-                "| JSON: LIST 5,000 pods, median | 100 ms | 400 ms | 4.00 | 10 | **no** | - / - | - / - | - / - | 3 / 2 |",
-                line(Row.LIST));
-        assertFalse(results.meetsGoals(Set.of(Row.LIST)));
+                "| LIST 5,000 pods, median | 100 ms | 400 ms | 4.00 | 10 | **no** | - / - | - / - | - / - | 3 / 2 |",
+                line(Row.LIST_PROTOBUF));
+        assertFalse(results.meetsGoals(Set.of(Row.LIST_PROTOBUF)));
     }
 
     @Test
@@ -66,13 +65,13 @@ class ResultsTest {
 
     @Test
     void oneFailureDiscardsTheOtherRunsOfThatSide() {
-        add(Row.POD, Side.TRIREME, 5_000);
-        add(Row.POD, Side.KUBERNETES, 100);
-        results.fail(Row.POD, Side.TRIREME);
+        add(Row.POD_PROTOBUF, Side.TRIREME, 5_000);
+        add(Row.POD_PROTOBUF, Side.KUBERNETES, 100);
+        results.fail(Row.POD_PROTOBUF, Side.TRIREME);
 
-        assertTrue(line(Row.POD).contains("| **failed** | 100/s | - | 5 | - |"));
+        assertTrue(line(Row.POD_PROTOBUF).contains("| **failed** | 100/s | - | 5 | - |"));
         assertTrue(results.hasFailures());
-        assertFalse(results.meetsGoals(Set.of(Row.POD)));
+        assertFalse(results.meetsGoals(Set.of(Row.POD_PROTOBUF)));
     }
 
     @Test

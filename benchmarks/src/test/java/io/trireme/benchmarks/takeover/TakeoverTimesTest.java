@@ -16,15 +16,4 @@ class TakeoverTimesTest {
         assertFalse(times.met());
         assertEquals("| kill | 4 | 0.25 s | 1.32 s | 1.32 s | 1.0 s | **no** |", times.row());
     }
-
-    @Test
-    void histogramHasALineForEachTenthOfASecond() {
-        assertEquals(
-                """
-                kill
-                  0.2 s  ### 3
-                  1.3 s  # 1\
-                """,
-                times.histogram());
-    }
 }

@@ -28,7 +28,7 @@ import java.util.function.Predicate;
 
 /**
  * Every server serves a new resource once one of them has called it established: whoever asks next
- * never finds that there is none. How soon that is {@code benchmarks/run api} measures.
+ * never finds that there is none.
  */
 @ClientTest
 class NewResourceIT {

@@ -1,5 +1,7 @@
-package io.trireme.benchmarks;
+package io.trireme.benchmarks.scale;
 
+import io.trireme.benchmarks.Machine;
+import io.trireme.benchmarks.Measurement;
 import io.trireme.chaos.history.Outages;
 import io.trireme.chaos.history.Workload;
 import io.trireme.chaostests.RoleProbe;
@@ -15,11 +17,10 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What {@code kill -9} of a leader costs. Each round kills the Raft leader, which may lead more
- * than the log, and after a restart the controllers' leader; both times a client asks the scheduler
- * and the controllers for something at once.
+ * The cost of {@code kill -9} of the controllers' leader, and then of the Raft leader unless that
+ * was the same server. Each time, a client at once gives the scheduler and the controllers work.
  */
-public final class LeaderLoss {
+final class LeaderLoss {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final String NAMESPACE = "leader-loss";
     private static final String CONTROLLERS = "controller-manager";
@@ -37,50 +38,21 @@ public final class LeaderLoss {
         this.out = out;
     }
 
-    /** Needs nodes, and may be called once for a cluster. */
-    public static List<Measurement> measure(RunningCluster cluster, int rounds, PrintStream out)
-            throws IOException, InterruptedException {
-        var loss = prepare(cluster, out);
-        for (int round = 1; round <= rounds; round++) {
-            loss.killRaftLeader(round);
-            cluster.restart();
-            loss.killControllersLeader(round);
-            cluster.restart();
-        }
-        return loss.measurements();
-    }
-
-    /**
-     * One round without needless restarts, which are slow in a large cluster. It leaves a server
-     * down.
-     */
-    public static List<Measurement> measureLast(RunningCluster cluster, PrintStream out)
-            throws IOException, InterruptedException {
-        var loss = prepare(cluster, out);
-        loss.killControllersLeader(1);
-        if (loss.writes.isEmpty()) {
-            cluster.restart();
-            loss.killRaftLeader(1);
-        }
-        return loss.measurements();
-    }
-
-    private static LeaderLoss prepare(RunningCluster cluster, PrintStream out)
+    /** Needs nodes, and leaves a server down: a restart is slow in a large cluster. */
+    static List<Measurement> measure(RunningCluster cluster, PrintStream out)
             throws IOException, InterruptedException {
         cluster.kubectl()
                 .runWithInput(Manifests.namespace(NAMESPACE), "apply", "-f", "-")
                 .requireSuccess();
-        return new LeaderLoss(cluster, out);
-    }
-
-    private void killRaftLeader(int round) throws IOException, InterruptedException {
-        var state = whole();
-        kill("raft-" + round, state, state.raftLeader().orElseThrow());
-    }
-
-    private void killControllersLeader(int round) throws IOException, InterruptedException {
-        var state = whole();
-        kill("controllers-" + round, state, state.holder(CONTROLLERS).orElseThrow());
+        var loss = new LeaderLoss(cluster, out);
+        var state = loss.whole();
+        loss.kill("controllers", state, state.holder(CONTROLLERS).orElseThrow());
+        if (loss.writes.isEmpty()) {
+            cluster.restart();
+            state = loss.whole();
+            loss.kill("raft", state, state.raftLeader().orElseThrow());
+        }
+        return loss.measurements();
     }
 
     private List<Measurement> measurements() {
