@@ -26,6 +26,7 @@ class ArchitectureTest {
                             "java..",
                             "io.trireme.api..",
                             "tools.jackson..",
+                            "io.trireme.common..",
                             "io.fabric8.kubernetes.api.model",
                             "io.fabric8.kubernetes.api.model.networking.v1",
                             "org.yaml.snakeyaml..",

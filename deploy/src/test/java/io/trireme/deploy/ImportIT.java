@@ -13,8 +13,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.io.SslContexts;
-import io.trireme.api.pem.Pem;
 import io.trireme.api.text.Sha256;
+import io.trireme.common.pem.Pem;
 import io.trireme.config.ServerConfig;
 import io.trireme.store.etcd.KeyDownload;
 

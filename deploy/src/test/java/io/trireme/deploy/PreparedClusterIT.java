@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.api.pem.Pem;
 import io.trireme.client.ApiClientException;
+import io.trireme.common.pem.Pem;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.pki.CaBundle;
 import io.trireme.config.pki.RecoveryKey;

@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.api.pem.Pem;
+import io.trireme.common.pem.Pem;
 import io.trireme.config.pki.EncryptionKey;
 import io.trireme.machine.cluster.ClusterProcesses;
 import io.trireme.machine.cluster.LocalCluster;

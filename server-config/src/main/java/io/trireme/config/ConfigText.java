@@ -1,7 +1,7 @@
 package io.trireme.config;
 
-import io.trireme.api.codec.StrayBlanks;
-import io.trireme.api.text.TextFiles;
+import io.trireme.api.codec.YamlTrees;
+import io.trireme.common.text.TextFiles;
 
 import org.yaml.snakeyaml.DumperOptions.FlowStyle;
 import org.yaml.snakeyaml.Yaml;
@@ -44,8 +44,7 @@ public record ConfigText(Path file, String text) {
     private static final Pattern CANONICAL = Pattern.compile("true|false|0|[1-9][0-9]*");
 
     public static ConfigText read(Path file) throws IOException {
-        return new ConfigText(
-                file, TextFiles.decodeStrictly(Files.readAllBytes(file), file.toString()));
+        return new ConfigText(file, TextFiles.read(file));
     }
 
     /** A text as a YAML scalar. */
@@ -161,8 +160,7 @@ public record ConfigText(Path file, String text) {
             }
             return Optional.ofNullable(new Yaml().compose(new StringReader(spaced)));
         } catch (YAMLException e) {
-            throw new ConfigException(
-                    file + " is not YAML: " + StrayBlanks.find(text).orElse(e.getMessage()), e);
+            throw new ConfigException(file + " is not YAML: " + YamlTrees.describe(e));
         }
     }
 

@@ -1,8 +1,8 @@
 package io.trireme.config;
 
-import io.trireme.api.codec.StrayBlanks;
 import io.trireme.api.codec.YamlTabs;
-import io.trireme.api.text.TextFiles;
+import io.trireme.api.codec.YamlTrees;
+import io.trireme.common.text.TextFiles;
 
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -145,24 +145,21 @@ public final class Settings {
                 throw new ConfigException(
                         file + " exceeds the 1 MiB limit for a configuration file");
             }
-            text = TextFiles.decodeStrictly(Files.readAllBytes(file), file.toString());
+            text = TextFiles.read(file);
         } catch (NoSuchFileException e) {
             throw new ConfigException("the configuration " + file + " does not exist", e);
         } catch (IOException e) {
             throw new ConfigException(
                     "cannot read the configuration " + file + ": " + e.getMessage());
         }
-        Optional<String> stray = StrayBlanks.find(text);
-        if (stray.isPresent()) {
-            throw new ConfigException(file + " is not YAML: " + stray.get());
-        }
+
         var options = new LoaderOptions();
         options.setAllowDuplicateKeys(false);
         Object root;
         try {
             root = new Yaml(new SafeConstructor(options)).load(YamlTabs.toSpaces(text));
         } catch (YAMLException e) {
-            throw new ConfigException(file + " is not YAML: " + e.getMessage());
+            throw new ConfigException(file + " is not YAML: " + YamlTrees.describe(e));
         }
         var values = new LinkedHashMap<String, Object>();
         if (root == null) {

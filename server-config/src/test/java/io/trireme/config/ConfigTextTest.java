@@ -82,7 +82,7 @@ final class ConfigTextTest {
     @Test
     void readsWhatAServerReads(@TempDir Path directory) throws IOException {
         Path file =
-                Files.writeString(directory.resolve("a.yaml"), "a: ë\n", StandardCharsets.UTF_16LE);
+                Files.writeString(directory.resolve("a.yaml"), "a: ë\n", StandardCharsets.UTF_16);
 
         assertEquals("a: ë\n", ConfigText.read(file).text());
     }

@@ -27,7 +27,7 @@ final class SavedSettingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTF-8,true", "UTF-16LE,true", "UTF-16BE,true", "UTF-16LE,false", "UTF-16BE,false"})
+    @CsvSource({"UTF-8,true", "UTF-16LE,true", "UTF-16BE,true", "UTF-8,false"})
     void encodingLineEndsAndTabsDoNotMatter(String charset, boolean marked) throws IOException {
         String text =
                 (marked ? "\ufeff" : "") + "name:\tzoë\t# note\r\nmembers:\t\r\n  a:\th:1\r\n";

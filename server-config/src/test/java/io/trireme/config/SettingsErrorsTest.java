@@ -22,15 +22,8 @@ final class SettingsErrorsTest {
     }
 
     @Test
-    void noBreakSpaceOutsideACommentIsNamedWithItsLine() throws IOException {
-        assertRejected(
-                "# a\u00a0b\nname:\u00a0a\n\ncluster-id: c\n",
-                "line 2: YAML does not take a no-break space");
-    }
-
-    @Test
     void tabAsIndentationIsNamedWithItsLine() throws IOException {
-        assertRejected("peers:\n\ta: b\n", "line 2: YAML does not take a tab");
+        assertRejected("peers:\n\ta: b\n", "line 2, column 1: found character '\\t(TAB)'");
     }
 
     @Test

@@ -1,11 +1,11 @@
 package io.trireme.server;
 
-import io.trireme.api.pem.Pem;
 import io.trireme.apiserver.registry.connect.KubeletConfig;
 import io.trireme.apiserver.upstream.AllowedDestinations;
 import io.trireme.apiserver.upstream.ClientIdentity;
 import io.trireme.apiserver.upstream.UpstreamConfig;
 import io.trireme.apiserver.upstream.UpstreamTls;
+import io.trireme.common.pem.Pem;
 import io.trireme.config.ConfigException;
 import io.trireme.config.OutgoingSettings;
 import io.trireme.config.ServerConfig;

@@ -2,7 +2,6 @@ package io.trireme.server;
 
 import com.codahale.metrics.MetricRegistry;
 
-import io.trireme.api.pem.Pem;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiHandler;
@@ -18,6 +17,7 @@ import io.trireme.apiserver.upstream.Upstream;
 import io.trireme.apiserver.upstream.UpstreamConfig;
 import io.trireme.apiserver.upstream.UpstreamException;
 import io.trireme.apiserver.upstream.UpstreamTls;
+import io.trireme.common.pem.Pem;
 import io.trireme.config.ConfigException;
 import io.trireme.config.HostPort;
 import io.trireme.config.ServerConfig;

@@ -30,6 +30,7 @@ final class ArchitectureTest {
                             "org.slf4j..",
                             "com.codahale.metrics",
                             "io.trireme.api.pem",
+                            "io.trireme.common..",
                             "io.trireme.api.status",
                             "io.trireme.apiserver",
                             "io.trireme.apiserver.http",

@@ -19,11 +19,6 @@ import java.util.Optional;
 record BodyErrors(byte[] body, GroupVersionKind expected) {
     private static final int SUMMARY_BYTES = 30;
 
-    /** How Kubernetes names the little type that it reads these two fields into. */
-    private static final String TYPE_META =
-            "struct { APIVersion string \"json:\\\"apiVersion,omitempty\\\"\";"
-                    + " Kind string \"json:\\\"kind,omitempty\\\"\" }";
-
     /** Custom resources have no messages. */
     static ApiStatusException noProtobuf() {
         return new ApiStatusException(
@@ -36,11 +31,11 @@ record BodyErrors(byte[] body, GroupVersionKind expected) {
     }
 
     ApiStatusException noObject(String found) {
-        return unrecognized(
-                "couldn't get version/kind; json parse error: json: cannot unmarshal "
-                        + found
-                        + " into Go value of type "
-                        + TYPE_META);
+        return notJson("expected an object, but found " + found);
+    }
+
+    ApiStatusException notJson(String why) {
+        return unrecognized("couldn't get version/kind; json parse error: " + why);
     }
 
     /** It is none of the kinds that are accepted here. */

@@ -9,6 +9,7 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamWriteConstraints;
 import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.JsonNode;
@@ -17,10 +18,11 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
  * JSON without a schema. Reading is strict: one value, nothing after it, no deeper than {@link
- * #DEPTH_MAX}; bytes that are not UTF-8 become U+FFFD, as in Kubernetes.
+ * #DEPTH_MAX}, in UTF-8.
  */
 public final class Json {
     /** Objects and lists inside each other. Kubernetes stops at 10,000; no known kind needs 100. */
@@ -32,6 +34,13 @@ public final class Json {
     private static final int NAME_BYTES_MAX = StreamReadConstraints.DEFAULT_MAX_NAME_LEN;
 
     static final String TOO_DEEP = "exceeded max depth";
+    static final String EMPTY = "the JSON text is empty";
+
+    /**
+     * The parts of Jackson's messages that quote a token, which may be a secret, or its settings.
+     */
+    private static final Pattern NOT_FOR_CLIENTS =
+            Pattern.compile("(?<=token) '[^']*'| \\([^(]*(\\[Source|Feature).*|: enable `.*");
 
     private static final JsonFactory FACTORY =
             JsonFactory.builder()
@@ -41,6 +50,8 @@ public final class Json {
                             StreamWriteConstraints.builder()
                                     .maxNestingDepth(WRAPPED_DEPTH_MAX)
                                     .build())
+                    // Kubernetes accepts neither UTF-16 nor a byte order mark.
+                    .disable(JsonFactory.Feature.CHARSET_DETECTION)
                     // As Go escapes control characters.
                     .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
                     .build();
@@ -59,8 +70,7 @@ public final class Json {
     /**
      * Reads one value; of fields given twice the last holds.
      *
-     * @throws ApiStatusException 400 with the bare reason, e.g. {@code unexpected end of JSON
-     *     input}; callers that say more of the request word it anew
+     * @throws ApiStatusException 400 with the parser's reason and position
      */
     public static JsonNode parse(byte[] body) {
         return parseNotingDuplicates(body).value();
@@ -127,8 +137,7 @@ public final class Json {
 
     /**
      * Rejects a change that gives an object a name which Jackson's default limit excludes, so that
-     * older servers and other Java clients could not read it. An object that has one stays
-     * writable.
+     * Java clients could not read it. An object that has one stays writable.
      *
      * @throws ApiStatusException 400
      */
@@ -161,19 +170,29 @@ public final class Json {
     }
 
     private static <T> T read(JsonFactory factory, byte[] body, Function<JsonParser, T> reader) {
-        if (!startsAsUtf8(body)) {
-            throw malformed(JsonSyntax.fault(body).orElse("invalid encoding"));
-        }
         try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), body)) {
-            return readWhole(parser, reader, body);
+            T value = reader.apply(parser);
+            if (parser.nextToken() != null) {
+                throw new StreamReadException(parser, "Unexpected second value");
+            }
+            return value;
         } catch (StreamConstraintsException tooMuch) {
             if (tooMuch.getOriginalMessage().startsWith("Name length")) {
                 return read(withLongNames(factory), body, reader);
             }
             throw malformed(limitReached(tooMuch));
         } catch (JacksonException refused) {
-            return readAgain(factory, body, reader, refused);
+            throw malformed(describe(refused));
         }
+    }
+
+    /** Jackson's message with its position. */
+    private static String describe(JacksonException fault) {
+        String problem = NOT_FOR_CLIENTS.matcher(fault.getOriginalMessage()).replaceAll("");
+        var at = fault.getLocation();
+        return at == null
+                ? problem
+                : "line " + at.getLineNr() + ", column " + at.getColumnNr() + ": " + problem;
     }
 
     /**
@@ -189,47 +208,9 @@ public final class Json {
                 .build();
     }
 
-    private static <T> T readAgain(
-            JsonFactory factory,
-            byte[] body,
-            Function<JsonParser, T> reader,
-            JacksonException refused) {
-        var fault = JsonSyntax.fault(body);
-        if (fault.isPresent()) {
-            throw malformed(fault.get());
-        }
-        // Well formed but for bytes that are not UTF-8: decoding to text replaces them.
-        String text = new String(body, StandardCharsets.UTF_8);
-        try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), text)) {
-            return readWhole(parser, reader, body);
-        } catch (JacksonException again) {
-            again.addSuppressed(refused);
-            throw malformed(again.getOriginalMessage());
-        }
-    }
-
-    private static <T> T readWhole(JsonParser parser, Function<JsonParser, T> reader, byte[] body) {
-        T value = reader.apply(parser);
-        if (parser.nextToken() != null) {
-            throw malformed(JsonSyntax.fault(body).orElse("more than one value"));
-        }
-        return value;
-    }
-
     private static String limitReached(StreamConstraintsException tooMuch) {
         String message = tooMuch.getOriginalMessage();
         return message.contains("nesting depth") ? TOO_DEEP : message;
-    }
-
-    /** The parser would take UTF-16 or a byte order mark; Kubernetes does not. */
-    private static boolean startsAsUtf8(byte[] body) {
-        for (int i = 0; i < Math.min(4, body.length); i++) {
-            int b = body[i] & 0xff;
-            if (b == 0 || (i == 0 && (b == 0xef || b >= 0xfe))) {
-                return false;
-            }
-        }
-        return body.length > 0;
     }
 
     static ApiStatusException malformed(String message) {

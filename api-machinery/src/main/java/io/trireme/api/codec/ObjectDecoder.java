@@ -161,12 +161,7 @@ public final class ObjectDecoder {
         for (String field : List.of("apiVersion", "kind")) {
             JsonNode value = object.path(field);
             if (!value.isString() && !value.isMissingNode() && !value.isNull()) {
-                throw refusals.unrecognized(
-                        "couldn't get version/kind; json parse error: json: cannot unmarshal "
-                                + (value.isObject() ? "object" : name(value.asToken()))
-                                + " into Go struct field ."
-                                + field
-                                + " of type string");
+                throw refusals.notJson(field + " must be a string");
             }
         }
         String kind = object.path("kind").stringValue("");
@@ -191,8 +186,7 @@ public final class ObjectDecoder {
         try {
             return reading.get();
         } catch (ApiStatusException malformed) {
-            throw refusals.unrecognized(
-                    "couldn't get version/kind; json parse error: " + reason(malformed));
+            throw refusals.notJson(reason(malformed));
         }
     }
 
@@ -240,7 +234,7 @@ public final class ObjectDecoder {
     private Read read(JsonParser parser, StrictErrors errors, Function<JsonParser, String> base64) {
         JsonToken first = parser.nextToken();
         if (first == null) {
-            throw Json.malformed("unexpected end of JSON input");
+            throw Json.malformed(Json.EMPTY);
         }
         if (first != JsonToken.START_OBJECT) {
             parser.skipChildren();
@@ -261,7 +255,7 @@ public final class ObjectDecoder {
         if (read.object() == null) {
             throw refusals.noObject(read.apiVersion());
         }
-        checkTypeMeta(read);
+
         GroupVersionKind found = found(read.apiVersion(), read.kind());
         requireAccepted(found);
         if (read.failure() != null) {
@@ -276,22 +270,6 @@ public final class ObjectDecoder {
         object.put("apiVersion", found.groupVersion().toString());
         object.setAll(fields);
         return object;
-    }
-
-    /** These two fields are read first, on their own, so a wrong type in them is worded so. */
-    private void checkTypeMeta(Read read) {
-        if (read.failure() == null) {
-            return;
-        }
-        String struct = "Go struct field " + TypeNames.struct(schema) + ".";
-        for (String field : List.of("apiVersion", "kind")) {
-            String wrong = " into " + struct + field + " of type string";
-            if (read.failure().endsWith(wrong)) {
-                throw refusals.unrecognized(
-                        "couldn't get version/kind; json parse error: "
-                                + read.failure().replace(struct, "Go struct field ."));
-            }
-        }
     }
 
     private GroupVersionKind found(String apiVersion, String kind) {

@@ -33,7 +33,7 @@ final class TreeReader {
     JsonNode read() {
         JsonToken token = parser.currentToken();
         if (token == null) {
-            throw Json.malformed("unexpected end of JSON input");
+            throw Json.malformed(Json.EMPTY);
         }
         return switch (token) {
             case START_OBJECT -> source != null && position.isFieldSet() ? copy() : object();
@@ -45,8 +45,7 @@ final class TreeReader {
 
     /** As {@link #read}, but each field set of the managed fields is a binary node of its JSON. */
     JsonNode readCopyingFieldSets(byte[] input) {
-        // A parser of text, as for malformed UTF-8, has no byte offsets.
-        source = parser.currentTokenLocation().getByteOffset() < 0 ? null : input;
+        source = input;
         return read();
     }
 
@@ -103,10 +102,7 @@ final class TreeReader {
 
     private static JsonNode finite(double value, JsonParser parser) {
         if (!Double.isFinite(value)) {
-            throw Json.malformed(
-                    "json: cannot unmarshal number "
-                            + parser.getString()
-                            + " into Go value of type float64");
+            throw Json.malformed("a number is too large for 64 bits");
         }
         return NODES.numberNode(value);
     }

@@ -72,7 +72,7 @@ final class YamlScalars {
                     default -> value.isNumber();
                 };
         if (!fits) {
-            throw YamlTrees.malformed("cannot decode !!str `" + text + "` as a !!" + kind);
+            throw YamlTrees.malformed("the value is not a valid !!" + kind);
         }
         return value;
     }
@@ -110,8 +110,8 @@ final class YamlScalars {
     private static JsonNode special(String text) {
         String unsigned = text.startsWith("-") || text.startsWith("+") ? text.substring(1) : text;
         return switch (unsigned) {
-            case ".inf", ".Inf", ".INF" -> throw Json.malformed("json: unsupported value: Inf");
-            case ".nan", ".NaN", ".NAN" -> throw Json.malformed("json: unsupported value: NaN");
+            case ".inf", ".Inf", ".INF" -> throw YamlTrees.malformed("JSON has no infinity");
+            case ".nan", ".NaN", ".NAN" -> throw YamlTrees.malformed("JSON has no NaN");
             default -> NODES.stringNode(text);
         };
     }

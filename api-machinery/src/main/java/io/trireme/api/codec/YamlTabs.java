@@ -61,7 +61,7 @@ public final class YamlTabs {
     }
 
     /** Passes each token with the number of braces and brackets that are open before it. */
-    static void scan(String text, ObjIntConsumer<Token> visitor) {
+    private static void scan(String text, ObjIntConsumer<Token> visitor) {
         var options = new LoaderOptions();
         options.setCodePointLimit(Integer.MAX_VALUE);
         var scanner = new ScannerImpl(new StreamReader(text), options);

@@ -1,7 +1,7 @@
 package io.trireme.api.codec;
 
 import io.trireme.api.status.ApiStatusException;
-import io.trireme.api.text.TextFiles;
+import io.trireme.common.text.TextFiles;
 
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.error.Mark;
@@ -23,15 +23,16 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.nio.charset.StandardCharsets;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
+import java.util.regex.Pattern;
 
 /**
  * YAML 1.1 to a JSON tree. The values of aliases are copied, up to {@link #ALIASED_NODES_MAX} in a
@@ -41,12 +42,16 @@ public final class YamlTrees {
     /** Keeps a few lines of nested aliases from growing to gigabytes. */
     public static final int ALIASED_NODES_MAX = 100_000;
 
-    /** The end of the message for a file with several documents. */
+    /** The message for a file with several documents. */
     public static final String SECOND_DOCUMENT =
             "the file has a second document, but must have only one";
 
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
     private static final String MERGE = "<<";
+
+    /** The ends of SnakeYAML's messages that repeat more than one character of the input. */
+    private static final Pattern QUOTED_INPUT =
+            Pattern.compile("(?s)(, but found:|(?<=tag handle)) .*");
 
     private final Parser parser;
     private final StrictErrors duplicates = new StrictErrors();
@@ -72,36 +77,32 @@ public final class YamlTrees {
     /**
      * Reads one document; an empty one is null. Of keys given twice the last holds.
      *
-     * @throws ApiStatusException 400 with the bare reason, e.g. {@code yaml: line 2: did not find
-     *     expected key}
+     * @throws ApiStatusException 400 with the bare reason, which begins with {@code yaml: }
      */
     public static ParsedTree parse(byte[] body) {
-        // Kubernetes recognizes UTF-16 only by its byte order mark.
-        boolean unmarked = body.length > 1 && (body[0] == 0 || body[1] == 0);
-        String text = unmarked ? new String(body, StandardCharsets.UTF_8) : TextFiles.decode(body);
-        YamlTrees trees = new YamlTrees(YamlTabs.toSpaces(text));
-        try {
-            return new ParsedTree(trees.firstDocument(), trees.duplicates.list());
-        } catch (MarkedYAMLException refused) {
-            throw Json.malformed(YamlFaults.describe(refused));
-        } catch (YAMLException refused) {
-            throw malformed("control characters are not allowed");
-        }
+        return parse(body, "the body", YamlTrees::firstDocument);
     }
 
     /**
-     * As {@link #parse}, for a configuration file: it may be UTF-16 without a byte order mark, and
-     * {@link StrayBlanks} and a second document that is not empty are errors. Each error names its
-     * line.
+     * As {@link #parse}, for a configuration file: a second document that is not empty is an error.
      */
     public static ParsedTree parseFile(byte[] file) {
-        String text = TextFiles.decode(file);
-        rejectStrayBlanks(text);
+        return parse(file, "the file", YamlTrees::onlyDocument);
+    }
+
+    private static ParsedTree parse(
+            byte[] bytes, String name, Function<YamlTrees, JsonNode> reader) {
+        String text;
+        try {
+            text = TextFiles.decode(bytes, name);
+        } catch (IOException e) {
+            throw malformed(e.getMessage());
+        }
         YamlTrees trees = new YamlTrees(YamlTabs.toSpaces(text));
         try {
-            return new ParsedTree(trees.onlyDocument(), trees.duplicates.list());
+            return new ParsedTree(reader.apply(trees), trees.duplicates.list());
         } catch (YAMLException | ApiStatusException refused) {
-            throw malformed(trees.describe(refused, text));
+            throw malformed(trees.locate(refused, text));
         }
     }
 
@@ -110,10 +111,10 @@ public final class YamlTrees {
      * that is given twice is an error, since it usually means that a {@code ---} is missing.
      *
      * @param lines receives each mapping, at any depth, with its first line
-     * @throws ApiStatusException 400, with a message that begins with {@code line N: }
+     * @throws ApiStatusException 400, with a message that begins with {@code line N}
      */
     public static List<ObjectNode> parseAll(String text, ObjIntConsumer<ObjectNode> lines) {
-        rejectStrayBlanks(text);
+
         YamlTrees trees = new YamlTrees(YamlTabs.toSpaces(text));
         trees.mappings = lines;
         var documents = new ArrayList<ObjectNode>();
@@ -134,46 +135,43 @@ public final class YamlTrees {
             }
             return documents;
         } catch (YAMLException | ApiStatusException refused) {
-            throw Json.malformed(trees.describe(refused, text));
+            throw Json.malformed(trees.locate(refused, text));
         }
     }
 
-    /** Describes a fault of a file, beginning with the line that an editor shows. */
-    private String describe(RuntimeException fault, String text) {
-        if (fault instanceof MarkedYAMLException marked) {
-            return YamlFaults.describeExactly(marked);
+    /** SnakeYAML's message with its position, but without its excerpt, which may hold a secret. */
+    public static String describe(YAMLException fault) {
+        if (!(fault instanceof MarkedYAMLException marked) || marked.getProblemMark() == null) {
+            return fault.getMessage();
         }
+        String problem =
+                position(marked.getProblemMark())
+                        + ": "
+                        + QUOTED_INPUT.matcher(marked.getProblem()).replaceFirst("");
+        return marked.getContextMark() == null
+                ? problem
+                : "%s (%s at %s)"
+                        .formatted(problem, marked.getContext(), position(marked.getContextMark()));
+    }
+
+    private static String position(Mark mark) {
+        return "line " + (mark.getLine() + 1) + ", column " + (mark.getColumn() + 1);
+    }
+
+    /** Describes a fault, beginning with its line. */
+    private String locate(RuntimeException fault, String text) {
         if (fault instanceof ReaderException refused) {
             int first = text.indexOf(refused.getCodePoint());
-            return "line %d: control characters are not allowed"
-                    .formatted(text.substring(0, first + 1).lines().count());
+            return "line "
+                    + text.substring(0, first + 1).lines().count()
+                    + ": "
+                    + fault.getMessage();
         }
-        String reason = fault.getMessage().replaceFirst("^yaml: ", "");
+        String reason =
+                fault instanceof YAMLException yaml
+                        ? describe(yaml)
+                        : fault.getMessage().replaceFirst("^yaml: ", "");
         return reason.startsWith("line ") ? reason : "line " + lastLine + ": " + reason;
-    }
-
-    private static void rejectStrayBlanks(String text) {
-        Optional<String> stray = StrayBlanks.find(text);
-        if (stray.isPresent()) {
-            throw Json.malformed(stray.get());
-        }
-    }
-
-    /** The line of the first syntax error in any document, counted from 0. */
-    static Optional<Integer> findSyntaxErrorLine(String text) {
-        var trees = new YamlTrees(text);
-        try {
-            trees.firstDocument();
-            while (!trees.parser.checkEvent(Event.ID.StreamEnd)) {
-                trees.nextDocument();
-            }
-            return Optional.empty();
-        } catch (MarkedYAMLException e) {
-            return Optional.ofNullable(e.getProblemMark()).map(Mark::getLine);
-        } catch (YAMLException | ApiStatusException _) {
-            // These are not errors of syntax. Reading the file reports them.
-            return Optional.empty();
-        }
     }
 
     /** Duplicate keys as one refusal. */
@@ -244,11 +242,11 @@ public final class YamlTrees {
 
     private JsonNode aliased(String anchor) {
         if (open.contains(anchor)) {
-            throw malformed("anchor '" + anchor + "' value contains itself");
+            throw malformed("an alias is inside its own anchor");
         }
         Built built = anchors.get(anchor);
         if (built == null) {
-            throw malformed("unknown anchor '" + anchor + "' referenced");
+            throw malformed("unknown anchor; quote a value that begins with *");
         }
         aliasedNodes += built.nodes();
         nodes += built.nodes();

@@ -1,9 +1,9 @@
 package io.trireme.api.io;
 
 import io.trireme.api.codec.YamlTrees;
-import io.trireme.api.pem.Pem;
 import io.trireme.api.status.ApiStatusException;
-import io.trireme.api.text.TextFiles;
+import io.trireme.common.pem.Pem;
+import io.trireme.common.text.TextFiles;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
@@ -142,8 +142,11 @@ public final class KubeconfigContext {
 
     /** Reads a token file on each call, so that it can be rotated. */
     public Optional<String> findToken() throws IOException {
+        String path = user.text("tokenFile");
         String token =
-                findFile(user, "tokenFile").map(TextFiles::decode).orElse(user.text("token"));
+                path.isEmpty()
+                        ? user.text("token")
+                        : TextFiles.read(user.file().resolveSibling(path));
         return token.isBlank() ? Optional.empty() : Optional.of(token.strip());
     }
 

@@ -2,7 +2,7 @@ package io.trireme.api.nodeclaim;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.trireme.api.pem.Pem;
+import io.trireme.common.pem.Pem;
 
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;

@@ -2,6 +2,7 @@ package io.trireme.api.pem;
 
 import io.trireme.api.names.IpAddress;
 import io.trireme.api.names.Names;
+import io.trireme.common.pem.PemBlock;
 
 import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1IA5String;
@@ -99,7 +100,7 @@ public final class CertificateRequest {
      * @throws IllegalArgumentException when it holds no request
      */
     public static CertificateRequest parse(byte[] pem) {
-        var blocks = PemBlock.all(pem);
+        var blocks = PemBlock.wellFormed(pem);
         if (blocks.isEmpty() || !blocks.getFirst().type().equals(TYPE)) {
             throw new IllegalArgumentException("PEM block type must be " + TYPE);
         }

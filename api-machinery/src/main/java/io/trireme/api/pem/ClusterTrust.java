@@ -3,6 +3,7 @@ package io.trireme.api.pem;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.text.Sha256;
+import io.trireme.common.pem.Pem;
 
 import java.security.GeneralSecurityException;
 import java.security.PublicKey;

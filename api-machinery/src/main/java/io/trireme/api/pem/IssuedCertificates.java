@@ -1,5 +1,7 @@
 package io.trireme.api.pem;
 
+import io.trireme.common.pem.PemBlock;
+
 import java.security.cert.CertificateException;
 import java.util.Optional;
 
@@ -12,7 +14,7 @@ public final class IssuedCertificates {
         if (pem.length == 0) {
             return Optional.empty();
         }
-        var blocks = PemBlock.all(pem);
+        var blocks = PemBlock.wellFormed(pem);
         for (var block : blocks) {
             if (!block.type().equals("CERTIFICATE")) {
                 return Optional.of(

@@ -1,5 +1,9 @@
 package io.trireme.api.pem;
 
+import io.trireme.common.pem.Der;
+import io.trireme.common.pem.Pem;
+import io.trireme.common.pem.PemBlock;
+
 import java.io.ByteArrayInputStream;
 import java.security.Security;
 import java.security.cert.CertificateException;
@@ -7,7 +11,6 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +21,7 @@ import java.util.Optional;
  * their encoding may differ from the input.
  */
 public final class PeerCertificates {
-    private static final byte[] EMPTY_NAME = {DerReader.SEQUENCE, 0};
+    private static final byte[] EMPTY_NAME = {Der.SEQUENCE, 0};
 
     /** DER of {@code OU=(empty)}, which names no host, user or group. */
     private static final byte[] PLACEHOLDER =
@@ -43,11 +46,11 @@ public final class PeerCertificates {
     /** The readable certificates of a CA bundle, which may be none. */
     public static List<X509Certificate> bundle(byte[] pem) {
         var certificates = new ArrayList<X509Certificate>();
-        for (var block = Pem.blocks(pem); block.find(); ) {
-            if (block.group(1).equals("CERTIFICATE")) {
+        for (var block : PemBlock.wellFormed(pem)) {
+            if (block.type().equals("CERTIFICATE")) {
                 try {
-                    certificates.add(parse(Base64.getMimeDecoder().decode(block.group(2))));
-                } catch (CertificateException | IllegalArgumentException _) {
+                    certificates.add(parse(block.der()));
+                } catch (CertificateException _) {
                     // As in Go's CertPool, one bad entry does not invalidate the others.
                 }
             }
@@ -62,14 +65,14 @@ public final class PeerCertificates {
      */
     public static List<X509Certificate> requireBundle(byte[] pem) {
         var certificates = bundle(pem);
-        // The strict parser says what is wrong.
+        // The parser for files also reads UTF-16, and says what is wrong.
         return certificates.isEmpty() ? Pem.certificates(pem) : certificates;
     }
 
     /** The DER of a CA's name constraints (RFC 5280 §4.2.1.10). */
     public static Optional<byte[]> findNameConstraints(X509Certificate ca) {
         return Optional.ofNullable(ca.getExtensionValue("2.5.29.30"))
-                .map(value -> new DerReader(value).next(DerReader.OCTET_STRING).bytes());
+                .map(value -> new Der(value).next(Der.OCTET_STRING).bytes());
     }
 
     /** The JDK's own factory, even if another provider is preferred. */
@@ -88,8 +91,8 @@ public final class PeerCertificates {
     }
 
     private static X509Certificate withPlaceholders(byte[] der) throws CertificateException {
-        var parts = new DerReader(der).next(DerReader.SEQUENCE).inside();
-        var signed = parts.next(DerReader.SEQUENCE);
+        var parts = new Der(der).next(Der.SEQUENCE).inside();
+        var signed = parts.next(Der.SEQUENCE);
         var fields = new ArrayList<byte[]>();
         for (var reader = signed.inside(); reader.hasNext(); ) {
             // No field of a TBSCertificate other than the two names can parse as a name.
@@ -97,9 +100,8 @@ public final class PeerCertificates {
             fields.add(Arrays.equals(field, EMPTY_NAME) ? PLACEHOLDER : field);
         }
         byte[] named =
-                DerWriter.tagged(
-                        DerReader.SEQUENCE,
-                        DerWriter.tagged(DerReader.SEQUENCE, fields.toArray(byte[][]::new)),
+                Der.sequence(
+                        Der.sequence(fields.toArray(byte[][]::new)),
                         parts.next().encoded(),
                         parts.next().encoded());
         return new EmptyNameCertificate(parseStrictly(named), signed.encoded());

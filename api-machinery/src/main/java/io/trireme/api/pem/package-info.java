@@ -1,6 +1,6 @@
 /**
- * Certificates and private keys in PEM (RFC 7468), as found in files, kubeconfigs and objects.
- * Pure: the caller reads the text and decides what to trust. Certificate requests are parsed with
- * Bouncy Castle; nothing else here may load it.
+ * Certificates and certificate requests as Kubernetes reads them from objects and peers. Pure: the
+ * caller decides what to trust. Certificate requests are parsed with Bouncy Castle; nothing else
+ * here may load it.
  */
 package io.trireme.api.pem;

@@ -29,12 +29,11 @@ class ObjectDecoderTest {
             SchemaCatalog.builtIn().require("io.k8s.api.core.v1.ConfigMap");
 
     @Test
-    void bytesThatAreNotTextBecomeReplacementCharacters() {
+    void bytesThatAreNotUtf8AreRejected() {
         byte[] body = HexFormat.of().parseHex("7b226461746122" + "3a7b226b223a22fffe227d7d");
 
-        Decoded decoded = ObjectDecoder.decode(body, BodyFormat.JSON, CONFIG_MAP);
-
-        assertEquals("\ufffd\ufffd", decoded.object().at("/data/k").asString());
+        assertTrue(refusal(body, BodyFormat.JSON).contains("Invalid UTF-8"));
+        assertTrue(refusal(body, BodyFormat.YAML).contains("not valid UTF-8"));
     }
 
     @Test
@@ -42,8 +41,8 @@ class ObjectDecoderTest {
         byte[] utf16 = "{}".getBytes(StandardCharsets.UTF_16LE);
         byte[] withMark = "\ufeff{}".getBytes(StandardCharsets.UTF_8);
 
-        assertTrue(refusal(utf16, BodyFormat.JSON).contains("invalid character '\\x00'"));
-        assertTrue(refusal(withMark, BodyFormat.JSON).contains("invalid character 'ï'"));
+        assertTrue(refusal(utf16, BodyFormat.JSON).contains("line 1, column "));
+        assertTrue(refusal(withMark, BodyFormat.JSON).contains("line 1, column "));
     }
 
     @Test

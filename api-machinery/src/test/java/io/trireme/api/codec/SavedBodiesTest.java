@@ -2,6 +2,7 @@ package io.trireme.api.codec;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -52,8 +53,8 @@ final class SavedBodiesTest {
     void tabAsIndentationIsRejected() {
         var rejected = assertThrows(ApiStatusException.class, () -> yaml("a:\n\tb:\tc\n"));
 
-        assertEquals(
-                "yaml: line 2: found character that cannot start any token", rejected.getMessage());
+        assertTrue(
+                rejected.getMessage().startsWith("yaml: line 2, column 1: "), rejected::getMessage);
     }
 
     @Test

@@ -54,7 +54,8 @@ final class YamlFileTest {
         var failure = assertThrows(ApiStatusException.class, () -> read(lines.replace(';', '\n')));
 
         assertTrue(
-                failure.getMessage().startsWith("yaml: line " + line + ": "), failure::getMessage);
+                failure.getMessage().matches("yaml: line " + line + "[,:] .*"),
+                failure::getMessage);
     }
 
     @Test

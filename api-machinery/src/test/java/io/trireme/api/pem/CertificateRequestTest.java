@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.trireme.common.pem.PemBlock;
+
 import org.bouncycastle.asn1.ASN1Sequence;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,7 +89,7 @@ class CertificateRequestTest {
     @ParameterizedTest
     @ValueSource(strings = {"ec", "rsa", "pss", "ed25519", "names"})
     void changedByteIsRefused(String name) throws IOException {
-        byte[] der = PemBlock.all(file(name)).getFirst().der();
+        byte[] der = PemBlock.wellFormed(file(name)).getFirst().der();
         var parts = ASN1Sequence.getInstance(der);
         int algorithmEnd = der.length - StrictAsn1.encoded(parts.getObjectAt(2)).length;
         int algorithmAt = algorithmEnd - StrictAsn1.encoded(parts.getObjectAt(1)).length;

@@ -8,6 +8,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.fuzz.FuzzSuite;
 import io.trireme.api.fuzz.FuzzTarget;
+import io.trireme.common.pem.Pem;
+import io.trireme.common.pem.PemBlock;
 
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -23,7 +25,7 @@ import java.util.function.Predicate;
 final class DerParserFuzzTest implements FuzzSuite {
     @Override
     public List<FuzzTarget> targets(Path directory) throws Exception {
-        byte[] certificate = PemTest.A.getBytes(UTF_8);
+        byte[] certificate = MalformedDerTest.A.getBytes(UTF_8);
         var requests = new ArrayList<byte[]>();
         for (String name : List.of("ec", "rsa", "pss", "ed25519", "kubelet", "names")) {
             requests.add(der(CertificateRequestTest.file(name)));
@@ -73,10 +75,10 @@ final class DerParserFuzzTest implements FuzzSuite {
     }
 
     private static byte[] pem(String type, byte[] der) {
-        return PemTest.block(type, der).getBytes(UTF_8);
+        return Pem.text(type, der).getBytes(UTF_8);
     }
 
     private static byte[] der(byte[] pem) {
-        return PemBlock.all(pem).getFirst().der();
+        return PemBlock.wellFormed(pem).getFirst().der();
     }
 }

@@ -1,14 +1,13 @@
 package io.trireme.apiserver.chain;
 
 import io.trireme.api.text.Sha256;
-import io.trireme.api.text.TextFiles;
 import io.trireme.apiserver.User;
+import io.trireme.common.text.TextFiles;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -45,9 +44,7 @@ public final class TokenFile {
      */
     public static TokenFile read(Path file) throws IOException {
         return parse(
-                TextFiles.decodeStrictly(Files.readAllBytes(file), file.toString())
-                        .lines()
-                        .toList(),
+                TextFiles.read(file).lines().toList(),
                 problem ->
                         log.atWarn()
                                 .addKeyValue("file", file)

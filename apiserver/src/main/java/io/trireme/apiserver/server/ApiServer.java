@@ -1,9 +1,7 @@
 package io.trireme.apiserver.server;
 
 import io.trireme.api.GroupResource;
-import io.trireme.api.pem.Pem;
 import io.trireme.api.resource.ResourceDefinition;
-import io.trireme.api.text.TextFiles;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.FromCatalog;
@@ -24,6 +22,8 @@ import io.trireme.apiserver.metrics.PrometheusText;
 import io.trireme.apiserver.routes.AccessReviews;
 import io.trireme.apiserver.routes.Router;
 import io.trireme.apiserver.tokens.BootstrapTokens;
+import io.trireme.common.pem.Pem;
+import io.trireme.common.text.TextFiles;
 import io.trireme.serving.ClientCertificates;
 import io.trireme.serving.http.HttpServer;
 import io.trireme.store.health.Health;
@@ -250,7 +250,7 @@ public final class ApiServer implements AutoCloseable {
 
     private static String text(String what, Path file) {
         try {
-            return TextFiles.decode(Files.readAllBytes(file));
+            return TextFiles.read(file);
         } catch (IOException e) {
             throw ServerStartException.unusable(what, file, e);
         }

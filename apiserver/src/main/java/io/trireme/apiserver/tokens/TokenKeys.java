@@ -2,7 +2,7 @@ package io.trireme.apiserver.tokens;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.trireme.api.pem.Pem;
+import io.trireme.common.pem.Pem;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -57,7 +57,7 @@ final class TokenFileTest {
                         directory.resolve("t"), "t1,a,1\nt2,zoë,2\n", StandardCharsets.ISO_8859_1);
 
         assertEquals(
-                "line 2 of " + saved + " is not valid UTF-8; save the file as UTF-8",
+                saved + " is not valid UTF-8 or UTF-16; save it as UTF-8",
                 assertThrows(IOException.class, () -> TokenFile.read(saved)).getMessage());
     }
 

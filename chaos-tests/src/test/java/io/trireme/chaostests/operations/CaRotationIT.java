@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.pem.ClusterTrust;
-import io.trireme.api.pem.Pem;
 import io.trireme.chaostests.cluster.Kubectl;
 import io.trireme.chaostests.cluster.Result;
 import io.trireme.chaostests.cluster.RunningCluster;
@@ -19,6 +18,7 @@ import io.trireme.client.ApiCall;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
+import io.trireme.common.pem.Pem;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.io.KubeconfigContext;
 import io.trireme.api.io.KubeconfigContext.Identity;
-import io.trireme.api.pem.Pem;
+import io.trireme.common.pem.Pem;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;

@@ -3,7 +3,7 @@ package io.trireme.client.kubeconfig;
 import io.trireme.api.io.KubeconfigContext;
 import io.trireme.api.io.KubeconfigContext.Identity;
 import io.trireme.api.io.SslContexts;
-import io.trireme.api.pem.Pem;
+import io.trireme.common.pem.Pem;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

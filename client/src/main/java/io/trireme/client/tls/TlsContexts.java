@@ -1,7 +1,7 @@
 package io.trireme.client.tls;
 
 import io.trireme.api.io.SslContexts;
-import io.trireme.api.pem.Pem;
+import io.trireme.common.pem.Pem;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,8 +1,8 @@
 package io.trireme.controllers.certificates;
 
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest;
-import io.trireme.api.pem.Pem;
 import io.trireme.api.pod.Timestamps;
+import io.trireme.common.pem.Pem;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.Maps;
 
-import io.trireme.api.text.TextFiles;
+import io.trireme.common.text.TextFiles;
 import io.trireme.config.ArchiveUrl;
 
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -26,7 +26,6 @@ import software.amazon.awssdk.services.s3.S3Client;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -118,7 +117,7 @@ final class S3Clients {
         try {
             // Text that was copied from a web page has no-break and zero-width spaces.
             byte[] text =
-                    TextFiles.decode(Files.readAllBytes(file))
+                    TextFiles.read(file)
                             .replaceAll("\\p{Cf}", "")
                             .replaceAll("\\p{Zs}", " ")
                             .getBytes(UTF_8);
@@ -153,8 +152,7 @@ final class S3Clients {
                     CertificateFactory.getInstance("X.509")
                             .generateCertificates(
                                     new ByteArrayInputStream(
-                                            TextFiles.decode(Files.readAllBytes(Path.of(file)))
-                                                    .getBytes(UTF_8)));
+                                            TextFiles.read(Path.of(file)).getBytes(UTF_8)));
             var store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
             for (var certificate : certificates) {

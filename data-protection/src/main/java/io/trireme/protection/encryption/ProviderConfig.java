@@ -1,10 +1,8 @@
 package io.trireme.protection.encryption;
 
 import io.trireme.api.codec.ConfigNode;
-import io.trireme.api.codec.StrayBlanks;
 import io.trireme.api.codec.YamlTrees;
 import io.trireme.api.status.ApiStatusException;
-import io.trireme.api.text.TextFiles;
 import io.trireme.config.ConfigException;
 import io.trireme.config.EncryptionSettings;
 import io.trireme.protection.encryption.Provider.Algorithm;
@@ -52,15 +50,7 @@ record ProviderConfig(List<Rule> rules, List<Provider> providers) {
             require(parsed.duplicateFields().isEmpty(), "a field is given twice");
             return parse(new ConfigNode(parsed.value(), "", true));
         } catch (ApiStatusException e) {
-            // The parser's other messages may quote a line with a key.
-            throw new ConfigException(
-                    e.status().message().endsWith(YamlTrees.SECOND_DOCUMENT)
-                            ? source + ": " + YamlTrees.SECOND_DOCUMENT
-                            : source
-                                    + " is not valid YAML"
-                                    + StrayBlanks.find(TextFiles.decode(content))
-                                            .map(": "::concat)
-                                            .orElse(""));
+            throw new ConfigException(source + ": " + e.status().message());
         } catch (ConfigException | IllegalArgumentException e) {
             throw new ConfigException(source + ": " + e.getMessage());
         }

@@ -1,7 +1,7 @@
 package io.trireme.protection.importing;
 
 import io.trireme.api.io.Durable;
-import io.trireme.api.pem.Pem;
+import io.trireme.common.pem.Pem;
 import io.trireme.config.ConfigException;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.pki.ClusterPki.ClientFiles;

@@ -149,7 +149,7 @@ final class ProviderConfigTest {
         var thrown = assertThrows(ConfigException.class, () -> ProviderConfig.parse(file, "f"));
 
         assertEquals(
-                "f is not valid YAML: line 2: YAML does not take a tab as indentation; replace it with spaces",
+                "f: yaml: line 2, column 1: found character '\\t(TAB)' that cannot start any token. (Do not use \\t(TAB) for indentation)",
                 thrown.getMessage());
     }
 }

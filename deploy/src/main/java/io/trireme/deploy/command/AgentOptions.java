@@ -2,7 +2,7 @@ package io.trireme.deploy.command;
 
 import io.fabric8.kubernetes.api.model.Taint;
 import io.trireme.api.names.IpAddress;
-import io.trireme.api.text.TextFiles;
+import io.trireme.common.text.TextFiles;
 import io.trireme.config.ConfigException;
 import io.trireme.config.DefaultRoute;
 import io.trireme.config.Values;
@@ -287,10 +287,7 @@ public final class AgentOptions {
         }
         return () -> {
             try {
-                return Optional.of(
-                        BootstrapToken.parse(
-                                TextFiles.decodeStrictly(
-                                        Files.readAllBytes(tokenFile), tokenFile.toString())));
+                return Optional.of(BootstrapToken.parse(TextFiles.read(tokenFile)));
             } catch (NoSuchFileException e) {
                 throw new AgentConfigException(
                         "the node has no valid certificate, and the token file "

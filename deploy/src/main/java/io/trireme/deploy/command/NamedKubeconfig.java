@@ -1,8 +1,8 @@
 package io.trireme.deploy.command;
 
 import io.trireme.api.io.KubeconfigContext;
-import io.trireme.api.pem.Pem;
 import io.trireme.client.kubeconfig.KubeconfigCredentials;
+import io.trireme.common.pem.Pem;
 import io.trireme.config.ConfigException;
 import io.trireme.config.HostPort;
 import io.trireme.config.ServerConfig;

@@ -2,7 +2,7 @@ package io.trireme.deploy.life;
 
 import com.google.common.cache.CacheBuilder;
 
-import io.trireme.api.pem.Pem;
+import io.trireme.common.pem.Pem;
 import io.trireme.deploy.life.runtime.Replaces;
 
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.trireme.machine.install;
 
-import io.trireme.api.pem.Pem;
+import io.trireme.common.pem.Pem;
 import io.trireme.config.HostPort;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.admin.RejectedException;

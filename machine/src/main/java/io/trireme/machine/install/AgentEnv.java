@@ -1,12 +1,11 @@
 package io.trireme.machine.install;
 
-import io.trireme.api.text.TextFiles;
+import io.trireme.common.text.TextFiles;
 import io.trireme.config.ConfigException;
 import io.trireme.config.HostPort;
 import io.trireme.node.agent.CaHash;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -81,8 +80,7 @@ record AgentEnv(
     }
 
     private static String readText(MachineFiles files) throws IOException {
-        return TextFiles.decodeStrictly(
-                Files.readAllBytes(files.agentEnv()), files.agentEnv().toString());
+        return TextFiles.read(files.agentEnv());
     }
 
     /** Puts a server first in {@code SERVERS}, and keeps the file's other servers and lines. */

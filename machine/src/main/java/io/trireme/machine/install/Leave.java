@@ -1,9 +1,9 @@
 package io.trireme.machine.install;
 
-import io.trireme.api.text.TextFiles;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
+import io.trireme.common.text.TextFiles;
 import io.trireme.config.HostPort;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.admin.RejectedException;
@@ -249,12 +249,7 @@ public final class Leave {
                                 : "keep the recovery key as "
                                         + kept
                                         + ", for backups stored elsewhere",
-                        () ->
-                                MachineFiles.write(
-                                        kept,
-                                        TextFiles.decodeStrictly(
-                                                Files.readAllBytes(files.recoveryKey()),
-                                                files.recoveryKey().toString()))));
+                        () -> MachineFiles.write(kept, TextFiles.read(files.recoveryKey()))));
     }
 
     private void planForced(Optional<ServerConfig> server) throws IOException {

@@ -2,9 +2,9 @@ package io.trireme.machine.install;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.trireme.api.pem.Pem;
 import io.trireme.api.text.Sha256;
-import io.trireme.api.text.TextFiles;
+import io.trireme.common.pem.Pem;
+import io.trireme.common.text.TextFiles;
 import io.trireme.config.ConfigException;
 import io.trireme.config.pki.BootstrapPki;
 import io.trireme.config.pki.CertificateAuthority.Subject;
@@ -111,7 +111,7 @@ public record PreparedSecrets(
                                     ? " is not a file of at most 1 MiB"
                                     : " does not exist"));
         }
-        String text = TextFiles.decode(Files.readAllBytes(file)).replaceAll("[\\h\\v\\uFEFF]", "");
+        String text = TextFiles.read(file).replaceAll("[\\h\\v]", "");
         if (!text.startsWith(PREFIX) && !text.startsWith(PREFIX_WITH_KEYS)) {
             throw new ConfigException(
                     file

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.names.IpAddress;
 import io.trireme.api.names.IpRange;
-import io.trireme.api.text.TextFiles;
+import io.trireme.common.text.TextFiles;
 import io.trireme.config.ArchiveUrl;
 import io.trireme.config.ConfigException;
 import io.trireme.config.ConfigText;
@@ -295,7 +295,7 @@ public final class Recover {
         if (options.virtualIp().isPresent() && kubeconfig.isPresent()) {
             MachineFiles.write(
                     kubeconfig.get(),
-                    TextFiles.decode(Files.readAllBytes(kubeconfig.get()))
+                    TextFiles.read(kubeconfig.get())
                             .replace(
                                     "https://" + old.apiForClients(),
                                     "https://" + recovered.apiForClients()));

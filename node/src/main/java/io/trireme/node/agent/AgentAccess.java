@@ -1,9 +1,9 @@
 package io.trireme.node.agent;
 
-import io.trireme.api.pem.Pem;
 import io.trireme.api.timeline.Relation;
 import io.trireme.api.timeline.TimelineReport;
 import io.trireme.client.ApiClient;
+import io.trireme.common.pem.Pem;
 
 import java.io.IOException;
 import java.net.InetAddress;

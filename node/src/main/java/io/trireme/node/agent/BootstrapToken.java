@@ -17,9 +17,9 @@ public record BootstrapToken(String id, String secret) {
         }
     }
 
-    /** Ignores a byte order mark and surrounding white space. */
+    /** Ignores surrounding white space. */
     public static BootstrapToken parse(String text) {
-        String[] parts = text.replace("\uFEFF", "").strip().split("\\.", 2);
+        String[] parts = text.strip().split("\\.", 2);
         return new BootstrapToken(parts[0], parts.length == 2 ? parts[1] : "");
     }
 

@@ -3,11 +3,11 @@ package io.trireme.node.agent;
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest;
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequestCondition;
 import io.trireme.api.nodeclaim.NodeClaim;
-import io.trireme.api.pem.Pem;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ResourceClient;
 import io.trireme.common.loop.Backoff;
+import io.trireme.common.pem.Pem;
 import io.trireme.node.task.Deadline;
 
 import org.slf4j.Logger;

@@ -3,7 +3,7 @@ package io.trireme.node.agent;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.trireme.api.nodeclaim.KeyProof;
-import io.trireme.api.pem.Pem;
+import io.trireme.common.pem.Pem;
 
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -73,7 +73,7 @@ record Credential(List<X509Certificate> chain, PrivateKey key) {
     }
 
     byte[] certificatePem() {
-        return PemText.certificates(chain).getBytes(US_ASCII);
+        return Pem.text(chain).getBytes(US_ASCII);
     }
 
     /** The annotations that show a CSR to come from the holder of this certificate. */
@@ -86,11 +86,11 @@ record Credential(List<X509Certificate> chain, PrivateKey key) {
     }
 
     byte[] keyPem() {
-        return PemText.block("PRIVATE KEY", key.getEncoded()).getBytes(US_ASCII);
+        return Pem.text(key).getBytes(US_ASCII);
     }
 
     byte[] pem() {
-        return Der.concat(certificatePem(), keyPem());
+        return (Pem.text(chain) + Pem.text(key)).getBytes(US_ASCII);
     }
 
     @Override

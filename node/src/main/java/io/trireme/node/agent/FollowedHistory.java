@@ -28,7 +28,6 @@ record FollowedHistory(Position position, String clusterId, List<String> replace
     static FollowedHistory parse(byte[] file) {
         var lines =
                 new String(file, UTF_8)
-                        .replace("\uFEFF", "")
                         .lines()
                         .map(String::strip)
                         .filter(line -> !line.isEmpty())

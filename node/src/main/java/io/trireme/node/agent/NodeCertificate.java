@@ -7,6 +7,8 @@ import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequestSpec;
 import io.trireme.api.names.IpAddress;
 import io.trireme.api.names.NodeAgentNames;
+import io.trireme.common.pem.Der;
+import io.trireme.common.pem.Pem;
 
 import java.net.InetAddress;
 import java.security.GeneralSecurityException;
@@ -32,11 +34,6 @@ record NodeCertificate(String nodeName, Optional<String> dnsName, Optional<InetA
     private static final String ECDSA_WITH_SHA256 = "2a8648ce3d040302";
     private static final String EXTENSION_REQUEST = "2a864886f70d01090e";
     private static final String SUBJECT_ALT_NAME = "551d11";
-    private static final int INTEGER = 0x02;
-    private static final int BIT_STRING = 0x03;
-    private static final int OCTET_STRING = 0x04;
-    private static final int SET = 0x31;
-    private static final int ATTRIBUTES = 0xa0;
     private static final int DNS_NAME = 0x82;
     private static final int IP_ADDRESS = 0x87;
 
@@ -126,20 +123,20 @@ record NodeCertificate(String nodeName, Optional<String> dnsName, Optional<InetA
     private String pkcs10(KeyPair key) {
         byte[] info =
                 Der.sequence(
-                        Der.element(INTEGER, new byte[] {0}),
+                        Der.element(Der.INTEGER, new byte[] {0}),
                         subject().getEncoded(),
                         key.getPublic().getEncoded(),
-                        Der.element(ATTRIBUTES, isServing() ? namesAttribute() : new byte[0]));
+                        Der.element(Der.CONTEXT_0, isServing() ? namesAttribute() : new byte[0]));
         try {
             var signer = Signature.getInstance("SHA256withECDSA");
             signer.initSign(key.getPrivate());
             signer.update(info);
-            return PemText.block(
+            return Pem.text(
                     "CERTIFICATE REQUEST",
                     Der.sequence(
                             info,
                             Der.sequence(Der.objectId(ECDSA_WITH_SHA256)),
-                            Der.element(BIT_STRING, new byte[] {0}, signer.sign())));
+                            Der.element(Der.BIT_STRING, new byte[] {0}, signer.sign())));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has ECDSA", e);
         }
@@ -153,8 +150,8 @@ record NodeCertificate(String nodeName, Optional<String> dnsName, Optional<InetA
                         address.map(ip -> Der.element(IP_ADDRESS, ip.getAddress()))
                                 .orElse(new byte[0]));
         byte[] extension =
-                Der.sequence(Der.objectId(SUBJECT_ALT_NAME), Der.element(OCTET_STRING, names));
+                Der.sequence(Der.objectId(SUBJECT_ALT_NAME), Der.element(Der.OCTET_STRING, names));
         return Der.sequence(
-                Der.objectId(EXTENSION_REQUEST), Der.element(SET, Der.sequence(extension)));
+                Der.objectId(EXTENSION_REQUEST), Der.element(Der.SET, Der.sequence(extension)));
     }
 }

@@ -3,7 +3,7 @@ package io.trireme.node.agent;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.pem.ClusterTrust;
-import io.trireme.api.pem.Pem;
+import io.trireme.common.pem.Pem;
 import io.trireme.node.task.Deadline;
 
 import java.io.IOException;
@@ -139,6 +139,6 @@ final class TrustStore {
     }
 
     private static byte[] pem(List<X509Certificate> certificates) {
-        return PemText.certificates(certificates).getBytes(UTF_8);
+        return Pem.text(certificates).getBytes(UTF_8);
     }
 }

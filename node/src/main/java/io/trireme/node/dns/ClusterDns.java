@@ -1,7 +1,8 @@
 package io.trireme.node.dns;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.netty.channel.EventLoop;
-import io.trireme.api.text.TextFiles;
 import io.trireme.common.loop.Backoff;
 import io.trireme.node.NodeContext;
 import io.trireme.node.linux.Commands;
@@ -207,7 +208,8 @@ public final class ClusterDns implements AutoCloseable {
         if (config.upstreamResolvConf().isEmpty()) {
             return;
         }
-        String text = TextFiles.decode(Files.readAllBytes(config.upstreamResolvConf().get()));
+        // Read it as the C library does, to which a comment may have any bytes.
+        String text = new String(Files.readAllBytes(config.upstreamResolvConf().get()), UTF_8);
         if (!resolvConf.equals(Optional.of(text))) {
             resolvConf = Optional.of(text);
             List<InetAddress> servers = ResolvConf.upstreams(text, config.address());

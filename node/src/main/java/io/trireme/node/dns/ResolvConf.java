@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 final class ResolvConf {
     private static final Logger log = LoggerFactory.getLogger(ResolvConf.class);
     private static final Pattern NAMESERVER =
-            Pattern.compile("(?m)^\\uFEFF?[ \\t]*nameserver[ \\t]+([^\\s#;]+)");
+            Pattern.compile("(?m)^[ \\t]*nameserver[ \\t]+([^\\s#;]+)");
 
     /** As many as the C libraries use. */
     private static final int SERVERS_MAX = 3;

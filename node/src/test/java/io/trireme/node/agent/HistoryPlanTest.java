@@ -73,8 +73,7 @@ final class HistoryPlanTest {
         assertEquals("7_e_f\nnext\nown\nleft\n", new String(next.bytes(), UTF_8));
         assertEquals(
                 next,
-                FollowedHistory.parse(
-                        "\uFEFF7_e_f \r\nnext\r\nown\r\nleft\r\n\r\n".getBytes(UTF_8)));
+                FollowedHistory.parse("7_e_f \r\nnext\r\nown\r\nleft\r\n\r\n".getBytes(UTF_8)));
         assertThrows(IllegalArgumentException.class, () -> FollowedHistory.parse(new byte[0]));
     }
 

@@ -10,7 +10,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 
 import io.trireme.api.io.SslContexts;
-import io.trireme.api.pem.Pem;
+import io.trireme.common.pem.Pem;
 import io.trireme.serving.http.TestPki;
 
 import org.bouncycastle.asn1.x509.KeyPurposeId;
@@ -57,7 +57,7 @@ final class PeerTlsIT {
             directory.write(
                     NodeCertificate.client("n1").fileName(),
                     new Credential(List.of(own.certificate()), own.key()).pem());
-            byte[] ca = PemText.certificates(List.of(cluster.certificate())).getBytes(US_ASCII);
+            byte[] ca = Pem.text(List.of(cluster.certificate())).getBytes(US_ASCII);
             var url = URI.create("https://127.0.0.1:" + server.getAddress().getPort()).toURL();
             var connection = (HttpsURLConnection) url.openConnection(Proxy.NO_PROXY);
             connection.setSSLSocketFactory(

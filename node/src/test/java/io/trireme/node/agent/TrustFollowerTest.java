@@ -13,6 +13,7 @@ import io.trireme.client.ApiResponse;
 import io.trireme.client.ApiStream;
 import io.trireme.client.ApiTransport;
 import io.trireme.client.json.ObjectCodec;
+import io.trireme.common.pem.Pem;
 import io.trireme.node.kubelet.reference.FakeNode;
 import io.trireme.node.task.Deadline;
 import io.trireme.serving.http.TestPki;
@@ -37,8 +38,8 @@ final class TrustFollowerTest {
     private final TestPki next = new TestPki("CN=next");
     private final ClusterTrust published =
             new ClusterTrust(
-                    PemText.certificates(List.of(next.certificate(), old.certificate())),
-                    PemText.certificates(List.of(next.certificate())),
+                    Pem.text(List.of(next.certificate(), old.certificate())),
+                    Pem.text(List.of(next.certificate())),
                     "key",
                     true);
 
@@ -83,8 +84,7 @@ final class TrustFollowerTest {
                                     .getAnnotations()
                                     .getOrDefault(ClusterTrust.ANNOTATION, "");
             directory.write(
-                    TrustStore.CA_FILE,
-                    PemText.certificates(List.of(old.certificate())).getBytes(UTF_8));
+                    TrustStore.CA_FILE, Pem.text(List.of(old.certificate())).getBytes(UTF_8));
             var limit = Duration.ofMinutes(1);
             var store =
                     TrustStore.open(

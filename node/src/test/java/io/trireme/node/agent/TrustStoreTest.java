@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.pem.ClusterTrust;
+import io.trireme.common.pem.Pem;
 import io.trireme.node.task.Deadline;
 import io.trireme.serving.http.TestPki;
 
@@ -45,7 +46,7 @@ final class TrustStoreTest {
     }
 
     private static String pem(TestPki... cas) {
-        return PemText.certificates(Stream.of(cas).map(TestPki::certificate).toList());
+        return Pem.text(Stream.of(cas).map(TestPki::certificate).toList());
     }
 
     private static Credential node(TestPki ca) {

@@ -17,7 +17,7 @@ final class DnsSettingsTest {
     @Test
     void resolvConfIsReadAsPeopleSaveIt() {
         String text =
-                "\uFEFFnameserver 192.0.2.1\r\n# nameserver 192.0.2.9\r\nnameserver 10.96.0.10\nnameserver host.example\n"
+                "nameserver 192.0.2.1\r\n# nameserver 192.0.2.9\r\nnameserver 10.96.0.10\nnameserver host.example\n"
                         + "search a b\n\tnameserver\tfd00::1 # second\nnameserver 192.0.2.3\nnameserver 192.0.2.4";
 
         assertEquals(

@@ -1,6 +1,6 @@
 package io.trireme.operations.addons;
 
-import io.trireme.api.text.TextFiles;
+import io.trireme.common.text.TextFiles;
 import io.trireme.config.ConfigException;
 
 import java.io.IOException;
@@ -114,7 +114,7 @@ public final class ManifestFiles {
     /** Decodes an operator's file, whose wrong encoding is the operator's error. */
     public static String decode(byte[] bytes, String file) {
         try {
-            return TextFiles.decodeStrictly(bytes, file);
+            return TextFiles.decode(bytes, file);
         } catch (IOException e) {
             throw new ConfigException(e.getMessage(), e);
         }

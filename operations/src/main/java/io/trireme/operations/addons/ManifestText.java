@@ -82,7 +82,13 @@ final class ManifestText {
         try {
             return YamlTrees.parseAll(text, lines::put);
         } catch (ApiStatusException e) {
-            throw new ConfigException(file + ":" + e.getMessage().replaceFirst("^line ", ""), e);
+            throw new ConfigException(
+                    file
+                            + ":"
+                            + e.getMessage()
+                                    .replaceFirst("^line ", "")
+                                    .replaceFirst("^(\\d+), column ", "$1:"),
+                    e);
         }
     }
 

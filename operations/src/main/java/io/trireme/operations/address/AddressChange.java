@@ -3,7 +3,7 @@ package io.trireme.operations.address;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.names.IpAddress;
-import io.trireme.api.text.TextFiles;
+import io.trireme.common.text.TextFiles;
 import io.trireme.config.ConfigException;
 import io.trireme.config.ConfigText;
 import io.trireme.config.HostPort;
@@ -204,8 +204,7 @@ public final class AddressChange {
         var edited = new LinkedHashMap<Path, String>();
         for (Path sibling :
                 SIBLINGS.stream().map(file::resolveSibling).filter(Files::exists).toList()) {
-            String before =
-                    TextFiles.decodeStrictly(Files.readAllBytes(sibling), sibling.toString());
+            String before = TextFiles.read(sibling);
             String after = replaceHost(before, config.raftBind().host(), host);
             if (after.equals(before)) {
                 continue;

@@ -6,11 +6,11 @@ import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.trireme.api.names.NodeAgentNames;
 import io.trireme.api.nodeclaim.NodeClaim;
-import io.trireme.api.pem.Pem;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.DeleteOptions;
 import io.trireme.client.ListOptions;
+import io.trireme.common.pem.Pem;
 import io.trireme.node.agent.BootstrapToken;
 import io.trireme.node.agent.CaHash;
 

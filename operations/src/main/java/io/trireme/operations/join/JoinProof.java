@@ -2,7 +2,7 @@ package io.trireme.operations.join;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.trireme.api.pem.Pem;
+import io.trireme.common.pem.Pem;
 import io.trireme.config.admin.RejectedException;
 import io.trireme.config.pki.SharedSecrets;
 

@@ -18,12 +18,12 @@ public record JoinToken(BootstrapToken bootstrap, CaHash caHash, Optional<String
                     "([a-z0-9]{6})\\.([a-z0-9]{16})\\.([0-9a-f]{64})(?:\\.([0-9a-f]{32}))?");
 
     /**
-     * Ignores a byte order mark and surrounding white space.
+     * Ignores surrounding white space.
      *
      * @throws ConfigException if the text is not a join token
      */
     public static JoinToken parse(String text) {
-        var parts = FORMAT.matcher(text.replace("\uFEFF", "").strip());
+        var parts = FORMAT.matcher(text.strip());
         if (!parts.matches()) {
             throw new ConfigException(
                     "the token is malformed or incomplete; copy all of it from the output of `trireme init`, `trireme token create --server` or `trireme token create --worker`");

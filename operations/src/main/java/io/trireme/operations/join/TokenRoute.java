@@ -3,12 +3,12 @@ package io.trireme.operations.join;
 import io.trireme.api.names.Names;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
-import io.trireme.api.text.TextFiles;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
+import io.trireme.common.text.TextFiles;
 import io.trireme.config.HostPort;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.feature.Feature;
@@ -18,7 +18,6 @@ import io.trireme.operations.address.Membership;
 
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,9 +49,7 @@ public record TokenRoute(ServerConfig config, Supplier<ApiClient> admin, Instant
             JoinToken token =
                     new ClusterTokens(admin, pkiDir).create(server, lifetime.map(now::plus), node);
             return new Created(
-                    token.text(),
-                    servers.stream().map(HostPort::url).toList(),
-                    TextFiles.decode(Files.readAllBytes(ca)));
+                    token.text(), servers.stream().map(HostPort::url).toList(), TextFiles.read(ca));
         }
     }
 

@@ -1,6 +1,6 @@
 package io.trireme.operations.rotation;
 
-import io.trireme.api.text.TextFiles;
+import io.trireme.common.text.TextFiles;
 import io.trireme.config.pki.OffSiteKeyUpload;
 import io.trireme.config.wait.Wait;
 import io.trireme.operations.Attempt;
@@ -8,7 +8,6 @@ import io.trireme.operations.TaskFailedException;
 import io.trireme.operations.certificates.LoadedKeys;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -54,9 +53,7 @@ record ClusterSteps(CaRotation.Parts parts, RotationStore store) {
 
     void publish(Attempt attempt) throws IOException, InterruptedException {
         objects(attempt)
-                .publish(
-                        keys().bundle().pem(),
-                        TextFiles.decode(Files.readAllBytes(parts.config().frontProxyCa())));
+                .publish(keys().bundle().pem(), TextFiles.read(parts.config().frontProxyCa()));
     }
 
     void awaitNodes(Attempt attempt) throws IOException, InterruptedException {

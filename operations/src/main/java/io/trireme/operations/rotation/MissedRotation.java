@@ -2,7 +2,7 @@ package io.trireme.operations.rotation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.trireme.api.pem.Pem;
+import io.trireme.common.pem.Pem;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.pki.CaBundle;
 import io.trireme.config.pki.CaFiles;

@@ -3,7 +3,7 @@ package io.trireme.operations.virtualip;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 
-import io.trireme.api.pem.Pem;
+import io.trireme.common.pem.Pem;
 import io.trireme.config.CommandHint;
 import io.trireme.config.ConfigException;
 import io.trireme.config.ServerConfig;

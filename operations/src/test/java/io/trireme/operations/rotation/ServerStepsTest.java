@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.io.SslContexts;
-import io.trireme.api.pem.Pem;
 import io.trireme.apiserver.tokens.TokenKeys;
+import io.trireme.common.pem.Pem;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.pki.CaBundle;
 import io.trireme.config.pki.CaFiles;

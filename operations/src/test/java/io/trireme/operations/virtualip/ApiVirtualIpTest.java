@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.api.pem.Pem;
+import io.trireme.common.pem.Pem;
 import io.trireme.config.ConfigException;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.pki.ClusterPki;

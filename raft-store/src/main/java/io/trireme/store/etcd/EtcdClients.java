@@ -5,7 +5,7 @@ import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
-import io.trireme.store.tls.PemReader;
+import io.trireme.common.pem.Pem;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -24,10 +24,10 @@ final class EtcdClients {
         return NettyChannelBuilder.forAddress(door)
                 .sslContext(
                         GrpcSslContexts.forClient()
-                                .trustManager(PemReader.certificates(tls.authority()))
+                                .trustManager(Pem.read(tls.authority(), Pem::certificates))
                                 .keyManager(
-                                        PemReader.key(tls.key()),
-                                        PemReader.certificates(tls.certificate()))
+                                        Pem.read(tls.key(), Pem::privateKey),
+                                        Pem.read(tls.certificate(), Pem::certificates))
                                 .build())
                 .build();
     }

@@ -9,8 +9,8 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.trireme.common.overload.LoadShedder;
+import io.trireme.common.pem.Pem;
 import io.trireme.store.Store;
-import io.trireme.store.tls.PemReader;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -115,9 +115,9 @@ public final class EtcdServer implements AutoCloseable {
     private static SslContext sslContext(EtcdTls tls) throws IOException {
         return GrpcSslContexts.configure(
                         SslContextBuilder.forServer(
-                                PemReader.key(tls.key()),
-                                PemReader.certificates(tls.certificate())))
-                .trustManager(PemReader.certificates(tls.authority()))
+                                Pem.read(tls.key(), Pem::privateKey),
+                                Pem.read(tls.certificate(), Pem::certificates)))
+                .trustManager(Pem.read(tls.authority(), Pem::certificates))
                 .clientAuth(ClientAuth.REQUIRE)
                 .build();
     }

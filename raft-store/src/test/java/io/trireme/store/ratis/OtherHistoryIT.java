@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
 
+import io.trireme.common.pem.Pem;
 import io.trireme.store.Bytes;
 import io.trireme.store.KeyRange;
 import io.trireme.store.LeadershipOutcome;
@@ -38,7 +39,6 @@ import io.trireme.store.ratis.transport.Calls;
 import io.trireme.store.ratis.transport.PeerClient;
 import io.trireme.store.ratis.transport.PeerProtocol;
 import io.trireme.store.ratis.transport.PeerTls;
-import io.trireme.store.tls.PemReader;
 
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -330,9 +330,9 @@ class OtherHistoryIT {
                                 foreign))) {
             StoreTls own = config.tls();
             store.reloadTls(
-                    PemReader.certificates(own.certificate()),
-                    PemReader.key(own.key()),
-                    PemReader.certificates(own.authority()));
+                    Pem.read(own.certificate(), Pem::certificates),
+                    Pem.read(own.key(), Pem::privateKey),
+                    Pem.read(own.authority(), Pem::certificates));
             assertStops(store, FORKED);
         }
         put("last", 1);

@@ -2,8 +2,8 @@ package io.trireme.config.pki;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.trireme.api.pem.Pem;
-import io.trireme.api.text.TextFiles;
+import io.trireme.common.pem.Pem;
+import io.trireme.common.text.TextFiles;
 import io.trireme.config.ServerConfig;
 
 import java.io.IOException;
@@ -111,6 +111,6 @@ public record AdminKubeconfig(Path file, ClusterPki.ClientFiles admin) {
     }
 
     private static String read(Path file) throws IOException {
-        return TextFiles.decode(Files.readAllBytes(file));
+        return TextFiles.read(file);
     }
 }

@@ -1,5 +1,6 @@
 package io.trireme.config.pki;
 
+import io.trireme.common.pem.Pem;
 import io.trireme.config.pki.CertificateAuthority.Subject;
 
 import java.io.IOException;
@@ -40,13 +41,13 @@ public final class BootstrapPki {
         return new SharedSecrets(
                 new TreeMap<>(
                         Map.of(
-                                "ca.crt", PemFiles.certificate(bootstrapCa.certificate()),
+                                "ca.crt", Pem.text(bootstrapCa.certificate()),
                                 "ca.key", bootstrapCa.keyText())));
     }
 
     /** The PEM of the client CA's certificate. */
     public String clientCa() {
-        return PemFiles.certificate(clientCa.certificate());
+        return Pem.text(clientCa.certificate());
     }
 
     /** Issues a certificate that is valid at once on a server whose clock is somewhat behind. */
@@ -75,10 +76,7 @@ public final class BootstrapPki {
         PrivateFolder.make(pkiDir);
         // Servers present the bootstrap CA too, because a worker's token has only its hash.
         PemFiles.write(
-                pkiDir.resolve("ca.key"),
-                ca.keyText() + PemFiles.certificate(bootstrap.certificate()),
-                true);
-        PemFiles.write(
-                pkiDir.resolve("ca.crt"), PemFiles.certificate(ca.certificate()) + clientCa, false);
+                pkiDir.resolve("ca.key"), ca.keyText() + Pem.text(bootstrap.certificate()), true);
+        PemFiles.write(pkiDir.resolve("ca.crt"), Pem.text(ca.certificate()) + clientCa, false);
     }
 }

@@ -1,6 +1,8 @@
 package io.trireme.config.pki;
 
 import io.trireme.api.pem.ClusterTrust;
+import io.trireme.common.pem.Pem;
+import io.trireme.common.text.TextFiles;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +30,7 @@ public record CaBundle(
      */
     public static CaBundle read(Path pkiDir, Instant now) throws IOException {
         var files = CertificateFiles.of(pkiDir, "ca");
-        String pem = PemFiles.readText(files.certificate());
+        String pem = TextFiles.read(files.certificate());
         List<X509Certificate> cas = Credential.readComplete(files.certificate());
         if (!files.exist()) {
             return new CaBundle(pem, cas, Optional.empty(), false, false);
@@ -53,7 +55,7 @@ public record CaBundle(
 
     /** The signer's certificate; empty text without one. */
     public String signerPem() {
-        return PemFiles.certificates(signer.stream().toList());
+        return Pem.text(signer.stream().toList());
     }
 
     /** When the signer was created. */

@@ -2,6 +2,8 @@ package io.trireme.config.pki;
 
 import io.trireme.api.pem.ClusterTrust;
 import io.trireme.api.text.Sha256;
+import io.trireme.common.pem.Pem;
+import io.trireme.common.text.TextFiles;
 import io.trireme.config.ConfigException;
 import io.trireme.config.ServerConfig;
 
@@ -92,12 +94,12 @@ public record CaFiles(Path pkiDir) {
             // Clients choose among CAs by name, so each needs its own.
             var next =
                     open(name, now).successor("trireme-" + name + "-" + NAME_TIME.format(now), now);
-            files.put(name + ".crt", PemFiles.certificate(next.certificate()));
+            files.put(name + ".crt", Pem.text(next.certificate()));
             files.put(name + ".key", next.keyText());
         }
         KeyPair tokens = CertificateAuthority.newRsaKeyPair();
-        files.put(TOKEN_KEY, PemFiles.privateKey(tokens.getPrivate()) + ElectionSecret.pem(pkiDir));
-        files.put(TOKEN_PUBLIC_KEYS, PemFiles.publicKey(tokens.getPublic()));
+        files.put(TOKEN_KEY, Pem.text(tokens.getPrivate()) + ElectionSecret.pem(pkiDir));
+        files.put(TOKEN_PUBLIC_KEYS, Pem.text(tokens.getPublic()));
         return new SharedSecrets(files);
     }
 
@@ -221,9 +223,9 @@ public record CaFiles(Path pkiDir) {
 
     /** Trusts only the CAs and the service account key that sign. */
     public void dropOld(Instant now) throws IOException {
-        write(TOKEN_PUBLIC_KEYS, PemFiles.publicKey(tokenKey()));
+        write(TOKEN_PUBLIC_KEYS, Pem.text(tokenKey()));
         for (String name : CAS) {
-            write(name + ".crt", PemFiles.certificate(open(name, now).certificate()));
+            write(name + ".crt", Pem.text(open(name, now).certificate()));
         }
     }
 
@@ -244,9 +246,9 @@ public record CaFiles(Path pkiDir) {
 
     /** A digest of the public keys that sign, by which servers can be compared. */
     public String signersDigest(Instant now) throws IOException {
-        var keys = new StringBuilder(PemFiles.publicKey(tokenKey()));
+        var keys = new StringBuilder(Pem.text(tokenKey()));
         for (String name : CAS) {
-            keys.append(PemFiles.publicKey(open(name, now).certificate().getPublicKey()));
+            keys.append(Pem.text(open(name, now).certificate().getPublicKey()));
         }
         return Sha256.hex(keys.toString());
     }
@@ -262,7 +264,7 @@ public record CaFiles(Path pkiDir) {
 
     private void write(String name, String text) throws IOException {
         Path file = pkiDir.resolve(name);
-        if (!PemFiles.readText(file).equals(text)) {
+        if (!TextFiles.read(file).equals(text)) {
             PemFiles.write(file, text, KEYS.contains(name));
         }
     }

@@ -4,7 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
 import io.trireme.api.nodeclaim.NodeClaim;
-import io.trireme.api.pem.Pem;
+import io.trireme.common.pem.Pem;
+import io.trireme.common.text.TextFiles;
 import io.trireme.config.ConfigException;
 
 import org.bouncycastle.asn1.DEROctetString;
@@ -130,8 +131,8 @@ public final class CertificateAuthority {
             }
         }
         var made = create("trireme-" + name, now);
-        PemFiles.write(keyFile, PemFiles.privateKey(made.key), true);
-        PemFiles.write(certificateFile, PemFiles.certificate(made.certificate), false);
+        PemFiles.write(keyFile, Pem.text(made.key), true);
+        PemFiles.write(certificateFile, Pem.text(made.certificate), false);
         return made;
     }
 
@@ -169,7 +170,7 @@ public final class CertificateAuthority {
 
     private static List<X509Certificate> readCrossCertificate(Path keyFile, X509Certificate own)
             throws IOException {
-        if (!PemFiles.readText(keyFile).contains("-----BEGIN CERTIFICATE-----")) {
+        if (!TextFiles.read(keyFile).contains("-----BEGIN CERTIFICATE-----")) {
             return List.of();
         }
         return PemFiles.readCertificates(keyFile).stream()
@@ -230,7 +231,7 @@ public final class CertificateAuthority {
 
     /** The text of the key's file. */
     String keyText() {
-        return PemFiles.privateKey(key) + PemFiles.certificates(crossCertificate);
+        return Pem.text(key) + Pem.text(crossCertificate);
     }
 
     /**

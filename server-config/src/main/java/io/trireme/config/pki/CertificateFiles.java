@@ -1,6 +1,7 @@
 package io.trireme.config.pki;
 
 import io.trireme.api.io.Durable;
+import io.trireme.common.pem.Pem;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -56,8 +57,8 @@ public record CertificateFiles(Path certificate, Path key) {
         try (var _ = lock()) {
             finish();
             List<X509Certificate> chain = signer.sign();
-            PemFiles.write(staged(), PemFiles.certificates(chain), false);
-            PemFiles.write(key, PemFiles.privateKey(newKey), true);
+            PemFiles.write(staged(), Pem.text(chain), false);
+            PemFiles.write(key, Pem.text(newKey), true);
             Durable.replace(staged(), certificate);
             return chain.getFirst();
         }

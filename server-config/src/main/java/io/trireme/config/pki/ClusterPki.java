@@ -1,6 +1,7 @@
 package io.trireme.config.pki;
 
 import io.trireme.api.names.IpAddress;
+import io.trireme.common.pem.Pem;
 import io.trireme.config.ConfigException;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.pki.CertificateAuthority.Subject;
@@ -206,8 +207,8 @@ public final class ClusterPki {
     }
 
     private static void writeTokenKey(Path folder, KeyPair pair) throws IOException {
-        PemFiles.write(tokenPublicKeys(folder), PemFiles.publicKey(pair.getPublic()), false);
-        PemFiles.write(tokenKey(folder), PemFiles.privateKey(pair.getPrivate()), true);
+        PemFiles.write(tokenPublicKeys(folder), Pem.text(pair.getPublic()), false);
+        PemFiles.write(tokenKey(folder), Pem.text(pair.getPrivate()), true);
     }
 
     private static String missing(Path missing, Path there) {

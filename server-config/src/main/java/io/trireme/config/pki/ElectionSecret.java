@@ -1,11 +1,12 @@
 package io.trireme.config.pki;
 
 import io.trireme.api.text.Sha256;
+import io.trireme.common.pem.Pem;
+import io.trireme.common.pem.PemBlock;
+import io.trireme.common.text.TextFiles;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Base64;
-import java.util.regex.Pattern;
 
 /**
  * The secret from which the elections of movable addresses derive their keys. It is the SHA-256 of
@@ -14,22 +15,22 @@ import java.util.regex.Pattern;
  */
 public final class ElectionSecret {
     private static final String TYPE = "TRIREME ELECTION SECRET";
-    private static final Pattern BLOCK =
-            Pattern.compile("-----BEGIN " + TYPE + "-----([A-Za-z0-9+/=\\s]+)-----END");
 
     private ElectionSecret() {}
 
     /** As an HMAC key the hash equals the long key itself (RFC 2104), which older servers use. */
     public static byte[] read(Path pkiDir) throws IOException {
         Path file = ClusterPki.tokenKey(pkiDir);
-        var block = BLOCK.matcher(PemFiles.readText(file));
-        return block.find()
-                ? Base64.getMimeDecoder().decode(block.group(1))
-                : Sha256.of(PemFiles.readPrivateKey(file).getEncoded());
+        for (var block : PemBlock.all(TextFiles.read(file))) {
+            if (block.type().equals(TYPE)) {
+                return block.der();
+            }
+        }
+        return Sha256.of(PemFiles.readPrivateKey(file).getEncoded());
     }
 
     /** The text to append to a new {@code sa.key}. */
     static String pem(Path pkiDir) throws IOException {
-        return PemFiles.block(TYPE, read(pkiDir));
+        return Pem.text(TYPE, read(pkiDir));
     }
 }

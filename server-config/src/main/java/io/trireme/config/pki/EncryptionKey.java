@@ -1,6 +1,7 @@
 package io.trireme.config.pki;
 
 import io.trireme.api.text.Sha256;
+import io.trireme.common.text.TextFiles;
 import io.trireme.config.ConfigException;
 
 import java.io.IOException;
@@ -60,7 +61,7 @@ public record EncryptionKey(String base64) {
         if (Files.isDirectory(file) || Files.size(file) > FILE_BYTES_MAX) {
             throw new ConfigException(file + " is not a file of encryption keys");
         }
-        return parse(PemFiles.readText(file), file.toString());
+        return parse(TextFiles.read(file), file.toString());
     }
 
     /** As {@link #readAll}, but empty if the file is damaged. */

@@ -1,6 +1,8 @@
 package io.trireme.config.pki;
 
-import io.trireme.api.pem.Pem;
+import io.trireme.common.pem.Pem;
+import io.trireme.common.pem.PemBlock;
+import io.trireme.common.text.TextFiles;
 import io.trireme.config.ConfigException;
 
 import org.bouncycastle.crypto.params.AsymmetricKeyParameter;
@@ -26,7 +28,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -38,9 +39,6 @@ import java.util.stream.Stream;
  * stay valid.
  */
 public record ImportedPki(Path directory, boolean k3s) {
-    private static final Pattern PEM_BLOCK =
-            Pattern.compile(
-                    "-----BEGIN [A-Z ]*(PRIVATE|PUBLIC) KEY-----[^-]*-----END [A-Z ]+-----");
 
     /**
      * @throws ConfigException if the directory is neither kubeadm's nor k3s'
@@ -111,13 +109,10 @@ public record ImportedPki(Path directory, boolean k3s) {
         String bundle =
                 Stream.concat(PemFiles.readCertificates(certificate).stream(), others.stream())
                         .distinct()
-                        .map(PemFiles::certificate)
+                        .map(Pem::text)
                         .collect(Collectors.joining());
         PemFiles.write(pkiDir.resolve(name + ".crt"), bundle, false);
-        PemFiles.write(
-                pkiDir.resolve(name + ".key"),
-                PemFiles.privateKey(PemFiles.readPrivateKey(key)),
-                true);
+        PemFiles.write(pkiDir.resolve(name + ".key"), Pem.text(PemFiles.readPrivateKey(key)), true);
     }
 
     /** After a rotation, k3s' service.key holds all private keys, and the first one signs. */
@@ -126,21 +121,22 @@ public record ImportedPki(Path directory, boolean k3s) {
         PrivateKey signing = PemFiles.readPrivateKey(signingFile);
         var verifying = new LinkedHashSet<String>();
         for (Path file : List.of(signingFile, require("sa.pub", "service.key"))) {
-            readPublicKeys(file).forEach(key -> verifying.add(PemFiles.publicKey(key)));
+            readPublicKeys(file).forEach(key -> verifying.add(Pem.text(key)));
         }
-        PemFiles.write(ClusterPki.tokenKey(pkiDir), PemFiles.privateKey(signing), true);
+        PemFiles.write(ClusterPki.tokenKey(pkiDir), Pem.text(signing), true);
         PemFiles.write(ClusterPki.tokenPublicKeys(pkiDir), String.join("", verifying), false);
     }
 
     private static List<PublicKey> readPublicKeys(Path file) throws IOException {
         var keys = new ArrayList<PublicKey>();
         try {
-            for (var block = PEM_BLOCK.matcher(PemFiles.readText(file)); block.find(); ) {
-                byte[] pem = block.group().getBytes(StandardCharsets.UTF_8);
-                keys.add(
-                        block.group(1).equals("PUBLIC")
-                                ? Pem.publicKeys(pem).getFirst()
-                                : publicKeyOf(Pem.privateKey(pem)));
+            for (var block : PemBlock.all(TextFiles.read(file))) {
+                byte[] pem = Pem.text(block.type(), block.der()).getBytes(StandardCharsets.UTF_8);
+                if (block.type().endsWith("PUBLIC KEY")) {
+                    keys.addAll(Pem.publicKeys(pem));
+                } else if (block.type().endsWith("PRIVATE KEY")) {
+                    keys.add(publicKeyOf(Pem.privateKey(pem)));
+                }
             }
         } catch (IllegalArgumentException e) {
             throw new ConfigException(file + " holds " + e.getMessage(), e);

@@ -1,51 +1,22 @@
 package io.trireme.config.pki;
 
-import io.trireme.api.pem.Pem;
-import io.trireme.api.text.TextFiles;
+import io.trireme.common.pem.Pem;
 import io.trireme.config.ConfigException;
 
-import org.bouncycastle.util.io.pem.PemObject;
-import org.bouncycastle.util.io.pem.PemWriter;
-
 import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
-import java.security.PublicKey;
 import java.security.Signature;
-import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** Certificates and keys as PEM files. */
 final class PemFiles {
     private PemFiles() {}
-
-    static String certificate(X509Certificate certificate) {
-        try {
-            return block("CERTIFICATE", certificate.getEncoded());
-        } catch (CertificateException e) {
-            throw new IllegalStateException("cannot encode a newly issued certificate", e);
-        }
-    }
-
-    static String certificates(List<X509Certificate> certificates) {
-        return certificates.stream().map(PemFiles::certificate).collect(Collectors.joining());
-    }
-
-    static String privateKey(PrivateKey key) {
-        return block("PRIVATE KEY", key.getEncoded());
-    }
-
-    static String publicKey(PublicKey key) {
-        return block("PUBLIC KEY", key.getEncoded());
-    }
 
     /**
      * @throws ConfigException if the file is no certificate in PEM
@@ -63,11 +34,6 @@ final class PemFiles {
      */
     static PrivateKey readPrivateKey(Path file) throws IOException {
         return read(file, Pem::privateKey);
-    }
-
-    /** The text of a file, which an editor may have saved with a byte order mark. */
-    static String readText(Path file) throws IOException {
-        return TextFiles.decode(Files.readAllBytes(file));
     }
 
     private static <T> T read(Path file, Function<byte[], T> reader) throws IOException {
@@ -103,15 +69,5 @@ final class PemFiles {
     /** Writes a file whole or not at all; a secret one is readable by its owner only. */
     static void write(Path file, String pem, boolean secret) throws IOException {
         DurableFile.write(file, pem.getBytes(StandardCharsets.UTF_8), secret);
-    }
-
-    static String block(String type, byte[] content) {
-        var text = new StringWriter();
-        try (var writer = new PemWriter(text)) {
-            writer.writeObject(new PemObject(type, content));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return text.toString();
     }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.base.CharMatcher;
 import com.google.common.hash.Hashing;
 
+import io.trireme.common.text.TextFiles;
 import io.trireme.config.ConfigException;
 
 import java.io.IOException;
@@ -85,7 +86,7 @@ public final class RecoveryKey {
             throw new ConfigException("the recovery key " + file + " is missing or cannot be read");
         }
         return parse(
-                Files.size(file) > FILE_BYTES_MAX ? "" : PemFiles.readText(file), file.toString());
+                Files.size(file) > FILE_BYTES_MAX ? "" : TextFiles.read(file), file.toString());
     }
 
     /**

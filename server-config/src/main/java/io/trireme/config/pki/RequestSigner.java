@@ -1,6 +1,7 @@
 package io.trireme.config.pki;
 
 import io.trireme.api.pem.CertificateRequest;
+import io.trireme.common.pem.Pem;
 import io.trireme.config.ConfigException;
 import io.trireme.controllers.certificates.CertificateSigner;
 import io.trireme.controllers.certificates.CertificateTerms;
@@ -135,11 +136,11 @@ public final class RequestSigner implements CertificateSigner {
                 builder.addExtension(
                         Extension.subjectAlternativeName, false, new GeneralNames(names));
             }
-            String issued = PemFiles.certificate(authority.signed(builder));
+            String issued = Pem.text(authority.signed(builder));
             // A client that read the CA before a rotation verifies the server by the cross
             // certificate.
             return terms.usages().contains("server auth")
-                    ? issued + PemFiles.certificates(authority.crossCertificate())
+                    ? issued + Pem.text(authority.crossCertificate())
                     : issued;
         } catch (IOException e) {
             throw new IllegalArgumentException("not a certificate signing request", e);

@@ -1,5 +1,6 @@
 package io.trireme.config.pki;
 
+import io.trireme.common.pem.Pem;
 import io.trireme.config.ConfigException;
 
 import org.bouncycastle.asn1.DERUTF8String;
@@ -71,7 +72,7 @@ public record UserCertificate(String certificate, String key) {
         subject.addRDN(BCStyle.CN, new DERUTF8String(user.commonName()));
         return new UserCertificate(
                 sign(ca, subject.build(), pair.getPublic(), now, expiry),
-                PemFiles.privateKey(pair.getPrivate()));
+                Pem.text(pair.getPrivate()));
     }
 
     /** A server that returns the PEM of a certificate for a public key. */
@@ -82,8 +83,7 @@ public record UserCertificate(String certificate, String key) {
     /** Generates an RSA key, which stays on this machine, and has it certified. */
     public static UserCertificate request(Issuer issuer) throws IOException, InterruptedException {
         var pair = CertificateAuthority.newRsaKeyPair();
-        return new UserCertificate(
-                issuer.issue(pair.getPublic()), PemFiles.privateKey(pair.getPrivate()));
+        return new UserCertificate(issuer.issue(pair.getPublic()), Pem.text(pair.getPrivate()));
     }
 
     /**
@@ -128,7 +128,7 @@ public record UserCertificate(String certificate, String key) {
                 Extension.extendedKeyUsage,
                 false,
                 new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth));
-        return PemFiles.certificate(ca.signed(builder));
+        return Pem.text(ca.signed(builder));
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.trireme.config.stored;
 import io.trireme.api.codec.YamlTrees;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.text.Sha256;
-import io.trireme.api.text.TextFiles;
+import io.trireme.common.text.TextFiles;
 import io.trireme.config.AdmissionSettings;
 import io.trireme.config.ArchiveUrl;
 import io.trireme.config.ClusterSettings;
@@ -222,10 +222,7 @@ public record SettingFiles(SortedMap<String, String> texts) {
             if (bytes.length > BYTES_MAX) {
                 throw new ConfigException("%s: %s exceeds the limit of 1 MiB".formatted(key, file));
             }
-            // As its reader does: a replaced character would change a token.
-            return key.equals("token-file")
-                    ? TextFiles.decodeStrictly(bytes, file.toString())
-                    : TextFiles.decode(bytes);
+            return TextFiles.decode(bytes, file.toString());
         } catch (IOException e) {
             String reason =
                     switch (e) {

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.trireme.api.pem.CertificateRequest;
-import io.trireme.api.pem.Pem;
+import io.trireme.common.pem.Pem;
 import io.trireme.config.ConfigException;
 import io.trireme.controllers.certificates.CertificateTerms;
 
@@ -183,7 +183,7 @@ final class RequestSignerTest {
         var old =
                 CertificateAuthority.open(folder.resolve("ca.crt"), folder.resolve("ca.key"), NOW);
         var next = old.successor("next", NOW);
-        Files.writeString(folder.resolve("ca.crt"), PemFiles.certificate(next.certificate()));
+        Files.writeString(folder.resolve("ca.crt"), Pem.text(next.certificate()));
         Files.writeString(folder.resolve("ca.key"), next.keyText());
         var terms = new CertificateTerms(NOW, NOW.plusSeconds(60), List.of("server auth"));
 

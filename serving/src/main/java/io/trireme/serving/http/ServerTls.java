@@ -9,9 +9,9 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
-import io.trireme.api.pem.Pem;
 import io.trireme.apiserver.http.HttpServerConfig.TlsFiles;
 import io.trireme.apiserver.http.ServerStartException;
+import io.trireme.common.pem.Pem;
 
 import java.io.IOException;
 import java.net.Socket;

@@ -7,7 +7,6 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.registry.admission.AdmissionChain;
 import io.trireme.apiserver.registry.admission.AdmissionRequest.Operation;
 import io.trireme.apiserver.registry.cache.CachedObject;
-import io.trireme.apiserver.registry.custom.DefinitionCleanup;
 import io.trireme.apiserver.registry.object.Clock;
 import io.trireme.apiserver.registry.object.Failures;
 import io.trireme.apiserver.registry.object.ObjectMeta;
@@ -247,7 +246,9 @@ public final class Deletion {
         return marking(context, look, before, after, true);
     }
 
-    /** Marks a CustomResourceDefinition; {@link DefinitionCleanup} empties and removes it. */
+    /**
+     * Marks a CustomResourceDefinition with a finalizer, which stays until its objects are gone.
+     */
     private Step<Deleted> definition(WriteContext context, StoredObject look, ObjectNode before) {
         var after = before.deepCopy();
         var finalizers = new ArrayList<>(ObjectMeta.finalizers(after));

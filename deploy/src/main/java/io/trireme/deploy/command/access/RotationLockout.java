@@ -1,7 +1,7 @@
 package io.trireme.deploy.command.access;
 
 import io.trireme.api.pem.ClusterTrust;
-import io.trireme.api.pem.Pem;
+import io.trireme.common.pem.Pem;
 import io.trireme.config.admin.AdminClient;
 import io.trireme.config.admin.ErrorResponseException;
 import io.trireme.deploy.command.ClusterTarget;

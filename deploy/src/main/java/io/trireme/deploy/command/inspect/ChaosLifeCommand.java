@@ -1,6 +1,5 @@
 package io.trireme.deploy.command.inspect;
 
-import io.trireme.api.text.TextFiles;
 import io.trireme.chaos.life.LifeCluster;
 import io.trireme.chaos.life.plan.PairMatrix;
 import io.trireme.chaos.life.plan.Plan;
@@ -13,6 +12,7 @@ import io.trireme.chaos.report.LifeSummary;
 import io.trireme.chaos.report.Report;
 import io.trireme.chaos.run.Progress;
 import io.trireme.chaos.targets.Launcher;
+import io.trireme.common.text.TextFiles;
 import io.trireme.config.CommandHint;
 import io.trireme.config.ConfigException;
 import io.trireme.config.ShellText;
@@ -168,7 +168,7 @@ public final class ChaosLifeCommand implements Callable<Integer> {
             throw new ConfigException("--replay " + file + " does not exist, or is not a file");
         }
         try {
-            return PlanText.parse(TextFiles.decode(Files.readAllBytes(file)));
+            return PlanText.parse(TextFiles.read(file));
         } catch (IOException e) {
             throw new ConfigException("cannot read " + file + ": " + e, e);
         } catch (IllegalArgumentException e) {

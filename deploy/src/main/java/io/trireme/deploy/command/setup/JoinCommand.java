@@ -1,6 +1,6 @@
 package io.trireme.deploy.command.setup;
 
-import io.trireme.api.text.TextFiles;
+import io.trireme.common.text.TextFiles;
 import io.trireme.config.ConfigException;
 import io.trireme.config.HostPort;
 import io.trireme.deploy.command.Addresses;
@@ -22,7 +22,6 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -148,7 +147,7 @@ public final class JoinCommand implements Callable<Integer> {
 
     static String readToken(Path file) throws IOException {
         try {
-            return TextFiles.decodeStrictly(Files.readAllBytes(file), file.toString());
+            return TextFiles.read(file);
         } catch (NoSuchFileException e) {
             throw new ConfigException("the token file " + file + " does not exist", e);
         }

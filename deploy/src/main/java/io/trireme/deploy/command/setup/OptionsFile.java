@@ -3,7 +3,7 @@ package io.trireme.deploy.command.setup;
 import io.trireme.api.codec.YamlTabs;
 import io.trireme.api.codec.YamlTrees;
 import io.trireme.api.status.ApiStatusException;
-import io.trireme.api.text.TextFiles;
+import io.trireme.common.text.TextFiles;
 import io.trireme.config.ConfigException;
 
 import org.yaml.snakeyaml.Yaml;
@@ -70,7 +70,7 @@ final class OptionsFile {
             throw new ConfigException(
                     Files.exists(file) ? "it is not a file of at most 1 MiB" : "it does not exist");
         }
-        String text = TextFiles.decodeStrictly(Files.readAllBytes(file), file.toString());
+        String text = TextFiles.read(file);
         // This parser's errors quote no line, which might hold a token.
         if (YamlTrees.parseAll(text, (_, _) -> {}).size() > 1) {
             throw new ConfigException(YamlTrees.SECOND_DOCUMENT);

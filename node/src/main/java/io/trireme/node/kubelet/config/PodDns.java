@@ -124,7 +124,7 @@ public record PodDns(Cri.DNSConfig config, List<Problem> warnings) {
 
     private static Cri.DNSConfig parse(String resolvConf) {
         var config = Cri.DNSConfig.newBuilder();
-        for (String line : resolvConf.replace("\uFEFF", "").lines().toList()) {
+        for (String line : resolvConf.lines().toList()) {
             var words = List.of(line.replaceFirst("[#;].*", "").strip().split("\\s+", -1));
             var values = words.subList(1, words.size());
             switch (words.getFirst()) {

@@ -2,7 +2,7 @@ package io.trireme.node.kubelet.env;
 
 import io.fabric8.kubernetes.api.model.FileKeySelector;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.trireme.api.text.TextFiles;
+import io.trireme.common.text.TextFiles;
 
 import java.io.IOException;
 import java.util.Optional;
@@ -36,7 +36,9 @@ public final class EnvFile {
             if (bytes.length > BYTES_MAX) {
                 throw new IOException("it is larger than 1 MiB");
             }
-            value = findValue(TextFiles.decode(bytes).replace("\r\n", "\n"), selector.getKey());
+            value =
+                    findValue(
+                            TextFiles.decode(bytes, "it").replace("\r\n", "\n"), selector.getKey());
         } catch (IOException e) {
             throw new ContainerConfigException(
                     "couldn't parse env file \"%s\": %s"

@@ -1,6 +1,7 @@
 package io.trireme.node.kubelet.fence;
 
 import io.trireme.api.io.Durable;
+import io.trireme.common.text.TextFiles;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,8 +19,8 @@ record FencedPodsFile(Path path) {
     SortedSet<String> read() throws IOException {
         var uids = new TreeSet<String>();
         if (Files.exists(path)) {
-            for (String line : Files.readAllLines(path)) {
-                String uid = line.replace("\uFEFF", "").strip();
+            for (String line : TextFiles.read(path).lines().toList()) {
+                String uid = line.strip();
                 if (!uid.matches("[-\\w]*")) {
                     throw new IOException(path + " has a line that is not a pod's uid: " + uid);
                 }

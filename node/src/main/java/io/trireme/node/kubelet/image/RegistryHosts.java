@@ -3,7 +3,7 @@ package io.trireme.node.kubelet.image;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.io.Durable;
-import io.trireme.api.pem.Pem;
+import io.trireme.common.pem.Pem;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.task.Deadline;
 

@@ -2,7 +2,7 @@ package io.trireme.node.kubelet.server;
 
 import static java.util.Objects.requireNonNull;
 
-import io.trireme.api.pem.Pem;
+import io.trireme.common.pem.Pem;
 
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;

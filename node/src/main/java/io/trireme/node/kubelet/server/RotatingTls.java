@@ -1,6 +1,6 @@
 package io.trireme.node.kubelet.server;
 
-import io.trireme.api.pem.Pem;
+import io.trireme.common.pem.Pem;
 import io.trireme.serving.http.ServerTls;
 
 import org.slf4j.Logger;

@@ -7,7 +7,6 @@ import io.trireme.api.GroupVersionKind;
 import io.trireme.api.codec.BodyFormat;
 import io.trireme.api.codec.Decoded;
 import io.trireme.api.codec.ObjectDecoder;
-import io.trireme.api.codec.StrayBlanks;
 import io.trireme.api.kinds.KindRules;
 import io.trireme.api.kinds.pod.PodRules;
 import io.trireme.api.names.Names;
@@ -15,18 +14,17 @@ import io.trireme.api.pod.PodOrigin;
 import io.trireme.api.schema.SchemaCatalog;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.status.FieldError;
-import io.trireme.api.text.TextFiles;
 import io.trireme.client.json.ObjectCodec;
+import io.trireme.common.text.TextFiles;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * A manifest as the pod that it describes on one node, with the API server's defaults and
@@ -60,16 +58,10 @@ record StaticPodManifest(Pod pod, List<String> warnings) {
      * @throws IllegalArgumentException if the file holds no valid static pod
      */
     static StaticPodManifest parse(byte[] file, String nodeName) {
-        String text = TextFiles.decode(file);
-        // A stray blank alone is only a warning: rejecting the file would stop a pod that runs.
-        Optional<String> stray = StrayBlanks.find(text);
         try {
-            var manifest = of(decode(text), nodeName);
-            return new StaticPodManifest(
-                    manifest.pod,
-                    Stream.concat(stray.stream(), manifest.warnings.stream()).toList());
-        } catch (IllegalArgumentException e) {
-            throw stray.map(cause -> new IllegalArgumentException(cause, e)).orElse(e);
+            return of(decode(TextFiles.decode(file, "the file")), nodeName);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
         }
     }
 

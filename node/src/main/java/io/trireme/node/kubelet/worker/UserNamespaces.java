@@ -158,7 +158,6 @@ final class UserNamespaces {
 
     private List<String> entries(String file) throws IOException {
         return PodFiles.readIfExists(etc.resolve(file))
-                .replace("\uFEFF", "")
                 .lines()
                 .map(String::strip)
                 .filter(line -> line.startsWith("kubelet:"))

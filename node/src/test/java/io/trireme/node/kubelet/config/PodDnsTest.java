@@ -29,7 +29,7 @@ class PodDnsTest {
                     10250,
                     CloudConfig.NONE);
     private static final String NODE =
-            "\uFEFFnameserver 192.0.2.53 # office\r\nsearch example.org.\r\noptions ndots:1 edns0\r\n";
+            "nameserver 192.0.2.53 # office\r\nsearch example.org.\r\noptions ndots:1 edns0\r\n";
 
     private static String resolvConf(String spec) {
         var config = PodDns.of(Scene.pod(spec), KUBELET, NODE, "").config();

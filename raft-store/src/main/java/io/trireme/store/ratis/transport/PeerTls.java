@@ -1,7 +1,7 @@
 package io.trireme.store.ratis.transport;
 
+import io.trireme.common.pem.Pem;
 import io.trireme.store.ratis.config.StoreTls;
-import io.trireme.store.tls.PemReader;
 
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.JdkSslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
@@ -40,10 +40,10 @@ public final class PeerTls {
             return new PeerTls(
                     sockets(
                             SslContextBuilder.forServer(
-                                            PemReader.key(files.key()),
-                                            PemReader.certificates(files.certificate()))
-                                    .trustManager(PemReader.certificates(files.authority()))));
-        } catch (IllegalArgumentException e) {
+                                            Pem.read(files.key(), Pem::privateKey),
+                                            Pem.read(files.certificate(), Pem::certificates))
+                                    .trustManager(Pem.read(files.authority(), Pem::certificates))));
+        } catch (IOException | IllegalArgumentException e) {
             throw new SSLException(e.getMessage(), e);
         }
     }

@@ -1,4 +1,4 @@
-package io.trireme.api.pem;
+package io.trireme.common.pem;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -16,7 +16,7 @@ final class PemBlockTest {
     private static final String END = "\n-----END A-----\n";
 
     private static List<String> blocks(String text) {
-        return PemBlock.all(text.getBytes(US_ASCII)).stream()
+        return PemBlock.wellFormed(text.getBytes(US_ASCII)).stream()
                 .map(block ->
                         (block.hasHeaders() ? "headers, " : "") + new String(block.der(), US_ASCII))
                 .toList();

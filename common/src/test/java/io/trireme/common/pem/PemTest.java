@@ -1,4 +1,4 @@
-package io.trireme.api.pem;
+package io.trireme.common.pem;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -6,23 +6,25 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.interfaces.ECPrivateKey;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 
 final class PemTest {
     /** Of openssl req -x509 -newkey ed25519 -subj /CN=a, and /CN=b. */
-    static final String A =
+    private static final String A =
             """
             -----BEGIN CERTIFICATE-----
             MIIBLjCB4aADAgECAhRAIArfRc081fwK8p2Key7xRAe6LzAFBgMrZXAwDDEKMAgG
@@ -52,11 +54,6 @@ final class PemTest {
         return text.getBytes(US_ASCII);
     }
 
-    static String block(String type, byte[] der) {
-        var base64 = Base64.getMimeEncoder(64, bytes("\n")).encodeToString(der);
-        return "-----BEGIN " + type + "-----\n" + base64 + "\n-----END " + type + "-----\n";
-    }
-
     private static List<String> subjects(String text) {
         return Pem.certificates(bytes(text)).stream()
                 .map(certificate -> certificate.getSubjectX500Principal().getName())
@@ -82,11 +79,11 @@ final class PemTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"EC,256", "RSA,2048", "Ed25519,0"})
+    @CsvSource({"EC,256", "RSA,2048", "Ed25519,0", "Ed448,0", "RSASSA-PSS,2048"})
     void privateKeyIsReadFromPkcs8(String algorithm, int size) throws Exception {
         var key = made(algorithm, size);
-        assertEquals(key, Pem.privateKey(bytes(A + block("PRIVATE KEY", key.getEncoded()))));
-        assertEquals(key, Pem.privateKey(bytes(block("RSA PRIVATE KEY", key.getEncoded()))));
+        assertEquals(key, Pem.privateKey(bytes(A + Pem.text("PRIVATE KEY", key.getEncoded()))));
+        assertEquals(key, Pem.privateKey(bytes(Pem.text("RSA PRIVATE KEY", key.getEncoded()))));
     }
 
     @ParameterizedTest
@@ -105,8 +102,8 @@ final class PemTest {
         String secret = "11".repeat(32);
         var hex = HexFormat.of();
         String text =
-                block("EC PARAMETERS", hex.parseHex(curve))
-                        + block(label, hex.parseHex("30310201010420" + secret + "a00a" + curve));
+                Pem.text("EC PARAMETERS", hex.parseHex(curve))
+                        + Pem.text(label, hex.parseHex("30310201010420" + secret + "a00a" + curve));
 
         var key = (ECPrivateKey) Pem.privateKey(bytes(text));
 
@@ -122,7 +119,7 @@ final class PemTest {
         var key = generator.generateKeyPair().getPublic();
         byte[] pkcs1 = Arrays.copyOfRange(key.getEncoded(), 24, key.getEncoded().length);
 
-        assertEquals(List.of(key), Pem.publicKeys(bytes(block("RSA PUBLIC KEY", pkcs1))));
+        assertEquals(List.of(key), Pem.publicKeys(bytes(Pem.text("RSA PUBLIC KEY", pkcs1))));
     }
 
     /** PKCS #8 of RSA has 26 bytes before PKCS #1: lengths, version, algorithm. */
@@ -132,8 +129,8 @@ final class PemTest {
         var key = made("RSA", size);
         byte[] whole = key.getEncoded();
         byte[] pkcs1 = Arrays.copyOfRange(whole, 26, whole.length);
-        assertEquals(key, Pem.privateKey(bytes(block("RSA PRIVATE KEY", pkcs1))));
-        assertEquals(key, Pem.privateKey(bytes(block("PRIVATE KEY", pkcs1))));
+        assertEquals(key, Pem.privateKey(bytes(Pem.text("RSA PRIVATE KEY", pkcs1))));
+        assertEquals(key, Pem.privateKey(bytes(Pem.text("PRIVATE KEY", pkcs1))));
     }
 
     @ParameterizedTest
@@ -143,11 +140,11 @@ final class PemTest {
                 "''|no private key in PEM",
                 "hello|no private key in PEM",
                 "-----BEGIN PRIVATE KEY-----AAAA-----END PRIVATE KEY-----"
-                        + "|no readable private key of EC, RSA, Ed25519",
+                        + "|no readable private key of EC, RSA or EdDSA",
                 "-----BEGIN PRIVATE KEY-----A-----END PRIVATE KEY-----"
-                        + "|no readable private key of EC, RSA, Ed25519",
+                        + "|no readable private key of EC, RSA or EdDSA",
                 "-----BEGIN EC PRIVATE KEY-----AAAA-----END EC PRIVATE KEY-----"
-                        + "|no readable private key of EC, RSA, Ed25519",
+                        + "|no readable private key of EC, RSA or EdDSA",
                 "-----BEGIN ENCRYPTED PRIVATE KEY-----AAAA-----END ENCRYPTED PRIVATE KEY-----"
                         + "|an encrypted private key; decrypt it with: openssl pkey",
                 "-----BEGIN PRIVATE KEY-----AAAA|no private key in PEM",
@@ -175,24 +172,45 @@ final class PemTest {
     }
 
     @Test
+    void keyWithEncryptionHeadersIsRejected() {
+        String text =
+                "-----BEGIN EC PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\n\nAAAA\n-----END EC PRIVATE KEY-----";
+
+        var thrown =
+                assertThrows(IllegalArgumentException.class, () -> Pem.privateKey(bytes(text)));
+
+        assertEquals(
+                "an encrypted private key; decrypt it with: openssl pkey", thrown.getMessage());
+    }
+
+    @Test
+    void writtenTextIsOpenSsls() {
+        assertEquals(A + B, Pem.text(Pem.certificates(bytes(A + B))));
+    }
+
+    @Test
+    void errorNamesTheFile(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("a.key"), A);
+
+        var thrown = assertThrows(IOException.class, () -> Pem.read(file, Pem::privateKey));
+
+        assertEquals(file + " holds no private key in PEM", thrown.getMessage());
+    }
+
+    @Test
     void badOneAmongGoodOnesIsRefused() {
-        var bad = block("CERTIFICATE", HexFormat.of().parseHex("3003020100"));
+        var bad = Pem.text("CERTIFICATE", HexFormat.of().parseHex("3003020100"));
         assertThrows(IllegalArgumentException.class, () -> Pem.certificates(bytes(A + bad)));
     }
 
     @Test
     void deeplyNestedElementsAreRejected() {
         byte[] der = HexFormat.of().parseHex("3080".repeat(50_000));
-        byte[] pem = bytes(block("CERTIFICATE", der));
+        byte[] pem = bytes(Pem.text("CERTIFICATE", der));
 
         assertThrows(
                 IllegalArgumentException.class,
-                () -> CertificateRequest.parse(bytes(block("CERTIFICATE REQUEST", der))));
-        assertThrows(
-                IllegalArgumentException.class,
-                () -> Pem.publicKeys(bytes(block("PUBLIC KEY", der))));
+                () -> Pem.publicKeys(bytes(Pem.text("PUBLIC KEY", der))));
         assertThrows(IllegalArgumentException.class, () -> Pem.certificates(pem));
-        assertEquals(List.of(), PeerCertificates.bundle(pem));
-        assertEquals(Optional.of("x509: malformed certificate"), IssuedCertificates.fault(pem));
     }
 }

@@ -1,0 +1,2 @@
+/** The decoding of files that people edit. */
+package io.trireme.common.text;
