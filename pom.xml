@@ -141,7 +141,7 @@
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>1.87</version></dependency>
       <!-- Its provider alone: bcrypt, in which etcd keeps passwords, for the store's etcd API; ASN.1 of its key files and of certificate requests. -->
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>1.87</version></dependency>
-      <!-- Nimbus JOSE: parses key sets and verifies the JWTs of OpenID Connect issuers. -->
+      <!-- Nimbus JOSE: signs and verifies service account tokens, and verifies those of OpenID Connect issuers. -->
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.11.2</version></dependency>
       <!-- The AWS SDK's S3 client, over the JDK's HTTP: signing, retries and the quirks of S3 servers, for the off-site archive. -->
       <dependency>

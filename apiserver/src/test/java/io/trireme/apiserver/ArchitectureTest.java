@@ -162,7 +162,7 @@ final class ArchitectureTest {
     static final ArchRule NIMBUS_STAYS_IN_AUTHENTICATION =
             noClasses()
                     .that()
-                    .resideOutsideOfPackage(ROOT + ".authentication")
+                    .resideOutsideOfPackages(ROOT + ".authentication", ROOT + ".tokens")
                     .should()
                     .dependOnClassesThat()
                     .resideInAPackage("com.nimbusds..");

@@ -2,6 +2,8 @@ package io.trireme.apiserver.tokens;
 
 import io.trireme.api.GroupResource;
 import io.trireme.api.cache.LruMaps;
+import io.trireme.api.codec.Json;
+import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.text.GoText;
 import io.trireme.api.text.Sha256;
 import io.trireme.apiserver.User;
@@ -13,7 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +26,9 @@ import java.util.function.Consumer;
 public final class ServiceAccountTokens {
     /** Clocks may differ so much (RFC 7519 §4.1.4); what is deleted counts for as long, too. */
     static final Duration LEEWAY = Duration.ofMinutes(1);
+
+    /** No token of ours is longer; the longest names are 253 characters. */
+    private static final int LENGTH_MAX = 16 << 10;
 
     private static final String EXTRA = "authentication.kubernetes.io/";
     private static final GroupResource ACCOUNTS = new GroupResource("", "serviceaccounts");
@@ -65,22 +70,23 @@ public final class ServiceAccountTokens {
      * @throws io.trireme.store.StoreException the store was asked and did not answer
      */
     public TokenVerdict authenticate(String token, List<String> asked) {
-        var parsed = WebToken.parse(token);
-        if (parsed.isEmpty() || !isOurs(parsed.get().issuer())) {
+        var parsed = findClaims(token);
+        String tokenIssuer = parsed.map(tree -> tree.path("iss").asString("")).orElse("");
+        if (parsed.isEmpty() || !isOurs(tokenIssuer)) {
             return new TokenVerdict.Unknown();
         }
         String digest = Sha256.hex(token);
         TokenKeys keys = issuer.keys().current();
-        Optional<TokenKey> key = Optional.ofNullable(verified.get(digest)).flatMap(keys::find);
+        Optional<String> key = Optional.ofNullable(verified.get(digest)).filter(keys::has);
         if (key.isEmpty()) {
-            key = parsed.get().findSigner(keys);
+            key = keys.findSigner(token);
             if (key.isEmpty()) {
                 return new TokenVerdict.Refused("invalid signature, no keys found");
             }
-            verified.put(digest, key.get().id());
+            verified.put(digest, key.get());
         }
-        boolean old = parsed.get().issuer().equals(LegacyTokens.ISSUER);
-        var claims = TokenClaims.of(parsed.get().claims());
+        boolean old = tokenIssuer.equals(LegacyTokens.ISSUER);
+        var claims = TokenClaims.of(parsed.get());
         var audiences =
                 old || claims.audiences().isEmpty() ? issuer.audiences() : claims.audiences();
         var common = audiences.stream().filter(asked::contains).toList();
@@ -92,14 +98,27 @@ public final class ServiceAccountTokens {
                             + GoText.quoted(asked));
         }
         TokenVerdict result =
-                old
-                        ? legacy.authenticate(token, parsed.get().claims(), common)
-                        : validate(claims, common);
-        if (!key.get().id().equals(keys.own().id())
+                old ? legacy.authenticate(token, parsed.get(), common) : validate(claims, common);
+        if (!key.get().equals(keys.ownId())
                 && result instanceof TokenVerdict.Accepted(var user, _)) {
             oldKeyObserver.accept(user);
         }
         return result;
+    }
+
+    /** The unverified claims. Every request needs them, so they do not pass through Nimbus. */
+    private static Optional<ObjectNode> findClaims(String token) {
+        String[] parts = token.split("\\.", 4);
+        try {
+            return token.length() <= LENGTH_MAX
+                            && parts.length == 3
+                            && Json.parse(Base64.getUrlDecoder().decode(parts[1]))
+                                    instanceof ObjectNode claims
+                    ? Optional.of(claims)
+                    : Optional.empty();
+        } catch (IllegalArgumentException | ApiStatusException _) {
+            return Optional.empty();
+        }
     }
 
     private boolean isOurs(String name) {
@@ -214,15 +233,11 @@ public final class ServiceAccountTokens {
 
     /** The names of the algorithms that tokens are signed with, each once. */
     public List<String> algorithms() {
-        return new ArrayList<>(
-                issuer.keys().current().all().stream()
-                        .map(key -> key.algorithm().name())
-                        .distinct()
-                        .toList());
+        return issuer.keys().current().algorithms();
     }
 
     /** The public keys as JSON Web Keys. */
     public List<ObjectNode> webKeys() {
-        return issuer.keys().current().all().stream().map(TokenKey::webKey).toList();
+        return issuer.keys().current().webKeys();
     }
 }

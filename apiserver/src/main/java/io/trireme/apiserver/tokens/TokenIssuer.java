@@ -30,12 +30,12 @@ public record TokenIssuer(
 
     /** A signed token. */
     public String sign(TokenClaims claims) {
-        return WebToken.sign(claims.tree(issuer), keys.current());
+        return keys.current().sign(claims.tree(issuer));
     }
 
     /** A signed token without an end, which counts as long as the Secret of this name holds it. */
     public String signForSecret(
             String namespace, TokenClaims.Reference account, String secretName) {
-        return WebToken.sign(LegacyTokens.claims(namespace, account, secretName), keys.current());
+        return keys.current().sign(LegacyTokens.claims(namespace, account, secretName));
     }
 }

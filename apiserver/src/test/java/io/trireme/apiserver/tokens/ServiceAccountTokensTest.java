@@ -9,17 +9,22 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.GroupResource;
 import io.trireme.api.codec.Json;
+import io.trireme.api.text.Sha256;
 import io.trireme.apiserver.tokens.TokenClaims.Reference;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.NoSuchAlgorithmException;
+import java.security.Signature;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
@@ -169,7 +174,7 @@ final class ServiceAccountTokensTest {
         var parts = token.split("\\.", -1);
         var claims = (ObjectNode) Json.parse(Base64.getUrlDecoder().decode(parts[1]));
         claims.put("exp", 4000000000L);
-        String forged = parts[0] + "." + TokenKey.base64(Json.write(claims)) + "." + parts[2];
+        String forged = parts[0] + "." + base64(Json.write(claims)) + "." + parts[2];
         assertInstanceOf(TokenVerdict.Refused.class, tokens.authenticate(forged, API));
     }
 
@@ -179,7 +184,7 @@ final class ServiceAccountTokensTest {
         var parts = issuer(RSA).sign(PLAIN).split("\\.", -1);
         for (String algorithm : List.of("none", "HS256", "ES256", "RS512")) {
             String header = "{\"alg\":\"" + algorithm + "\"}";
-            String token = TokenKey.base64(header.getBytes(UTF_8)) + "." + parts[1] + ".";
+            String token = base64(header.getBytes(UTF_8)) + "." + parts[1] + ".";
             assertInstanceOf(
                     TokenVerdict.Refused.class, tokens(RSA).authenticate(token, API), algorithm);
             assertInstanceOf(
@@ -187,6 +192,61 @@ final class ServiceAccountTokensTest {
                     tokens(RSA).authenticate(token + parts[2], API),
                     algorithm);
         }
+    }
+
+    @Test
+    void malformedHeaderOrSignatureIsRefused() {
+        String token = issuer(RSA).sign(PLAIN);
+        String rest = token.substring(token.indexOf('.'));
+        for (String header :
+                List.of(
+                        "",
+                        "null",
+                        "[]",
+                        "{}",
+                        "{\"alg\":null}",
+                        "{\"alg\":\"RS256\",\"kid\":1}",
+                        "[".repeat(5000))) {
+            assertInstanceOf(
+                    TokenVerdict.Refused.class,
+                    tokens(RSA).authenticate(base64(header.getBytes(UTF_8)) + rest, API));
+        }
+        assertInstanceOf(TokenVerdict.Refused.class, tokens(RSA).authenticate(token + "!", API));
+    }
+
+    /** Servers of the previous release sign and verify in this way. */
+    @ParameterizedTest
+    @CsvSource({
+        "RSA,2048,RS256,SHA256withRSA",
+        "RSA,1024,RS256,SHA256withRSA",
+        "EC,256,ES256,SHA256withECDSAinP1363Format"
+    })
+    void tokensAreInterchangeableWithThoseOfTheJdk(
+            String type, int bits, String algorithm, String jdkName)
+            throws GeneralSecurityException {
+        KeyPair pair = pair(type, bits);
+        byte[] header =
+                "{\"alg\":\"%s\",\"kid\":\"%s\"}"
+                        .formatted(algorithm, base64(Sha256.of(pair.getPublic().getEncoded())))
+                        .getBytes(UTF_8);
+        String[] ours = issuer(pair).sign(PLAIN).split("\\.", -1);
+        var signature = Signature.getInstance(jdkName);
+
+        signature.initVerify(pair.getPublic());
+        signature.update((ours[0] + "." + ours[1]).getBytes(UTF_8));
+        assertTrue(signature.verify(Base64.getUrlDecoder().decode(ours[2])));
+        assertEquals(Json.parse(header), Json.parse(Base64.getUrlDecoder().decode(ours[0])));
+
+        String signed = base64(header) + "." + ours[1];
+        signature.initSign(pair.getPrivate());
+        signature.update(signed.getBytes(UTF_8));
+        assertInstanceOf(
+                TokenVerdict.Accepted.class,
+                tokens(pair).authenticate(signed + "." + base64(signature.sign()), API));
+    }
+
+    private static String base64(byte[] bytes) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
     @Test
