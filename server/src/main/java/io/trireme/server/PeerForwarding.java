@@ -15,7 +15,6 @@ import io.trireme.apiserver.upstream.Destination;
 import io.trireme.apiserver.upstream.Forwarding;
 import io.trireme.apiserver.upstream.Upstream;
 import io.trireme.apiserver.upstream.UpstreamConfig;
-import io.trireme.apiserver.upstream.UpstreamException;
 import io.trireme.apiserver.upstream.UpstreamTls;
 import io.trireme.common.pem.Pem;
 import io.trireme.config.ConfigException;
@@ -26,6 +25,7 @@ import io.trireme.config.admin.ErrorResponseException;
 import io.trireme.config.feature.Feature;
 import io.trireme.config.pki.ClusterPki;
 import io.trireme.operations.rotation.CredentialRoute;
+import io.trireme.serving.client.UpstreamException;
 import io.trireme.store.Members;
 
 import java.io.IOException;

@@ -8,8 +8,8 @@ import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
-import io.trireme.apiserver.upstream.UpstreamException;
 import io.trireme.serving.TextReply;
+import io.trireme.serving.client.UpstreamException;
 
 import tools.jackson.databind.node.ObjectNode;
 

@@ -53,7 +53,7 @@ public final class RemoteCalls {
      *
      * @throws ApiStatusException nobody stands behind the Service, or the APIService has
      *     certificates or a port that cannot be used
-     * @throws io.trireme.apiserver.upstream.UpstreamException no reply came
+     * @throws io.trireme.serving.client.UpstreamException no reply came
      */
     public ApiReply forward(RemoteApi api, ApiRequest request, RequestInfo info, User user)
             throws InterruptedException {
@@ -79,7 +79,7 @@ public final class RemoteCalls {
      *
      * @throws ApiStatusException nobody stands behind the Service, or the APIService has
      *     certificates or a port that cannot be used
-     * @throws io.trireme.apiserver.upstream.UpstreamException no reply came
+     * @throws io.trireme.serving.client.UpstreamException no reply came
      */
     public UpstreamReply get(RemoteApi api, String path, Duration limit)
             throws InterruptedException {

@@ -6,7 +6,7 @@ import io.trireme.api.discovery.MergedDiscovery.RemoteVersion;
 import io.trireme.api.openapi.MergedOpenApi;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ObjectReader;
-import io.trireme.apiserver.upstream.UpstreamException;
+import io.trireme.serving.client.UpstreamException;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -13,8 +13,8 @@ import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.StoredObject;
 import io.trireme.apiserver.registry.write.Updating;
 import io.trireme.apiserver.registry.write.WriteContext;
-import io.trireme.apiserver.upstream.UpstreamException;
 import io.trireme.common.loop.Work;
+import io.trireme.serving.client.UpstreamException;
 import io.trireme.store.Store;
 import io.trireme.store.StoreStatus;
 

@@ -5,7 +5,8 @@ import com.codahale.metrics.MetricRegistry;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.QueryParameters;
-import io.trireme.apiserver.upstream.UpstreamException.Reason;
+import io.trireme.serving.client.UpstreamException;
+import io.trireme.serving.client.UpstreamException.Reason;
 import io.trireme.serving.client.UrlAuthority;
 
 import java.io.IOException;

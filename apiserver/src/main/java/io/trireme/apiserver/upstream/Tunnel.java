@@ -4,6 +4,7 @@ import com.codahale.metrics.Counter;
 
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.UpgradedConnection;
+import io.trireme.serving.client.HttpConnection;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +26,7 @@ final class Tunnel implements ApiReply.Conversation {
     private static final int PIECE_BYTES = 16 * 1024;
 
     private final UpstreamReply upstream;
-    private final UpstreamConnection connection;
+    private final HttpConnection connection;
     private final Duration idleMax;
     private final Duration closingMax;
     private final Counter open;

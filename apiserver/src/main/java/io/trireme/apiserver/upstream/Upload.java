@@ -3,6 +3,7 @@ package io.trireme.apiserver.upstream;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.trireme.apiserver.ApiRequest;
+import io.trireme.serving.client.HttpConnection;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,19 +22,19 @@ final class Upload implements AutoCloseable {
     private static final byte[] LINE_END = {'\r', '\n'};
     private static final byte[] LAST_CHUNK = "0\r\n\r\n".getBytes(US_ASCII);
 
-    private final UpstreamConnection connection;
+    private final HttpConnection connection;
     private final InputStream body;
     private final boolean chunked;
     private final Thread thread;
 
-    private Upload(UpstreamConnection connection, InputStream body, boolean chunked) {
+    private Upload(HttpConnection connection, InputStream body, boolean chunked) {
         this.connection = connection;
         this.body = body;
         this.chunked = chunked;
         this.thread = Thread.ofVirtual().name("upstream-upload").unstarted(this::run);
     }
 
-    static Upload start(ApiRequest request, UpstreamConnection connection) {
+    static Upload start(ApiRequest request, HttpConnection connection) {
         var body =
                 request.stream()
                         .map(stream -> stream.body())

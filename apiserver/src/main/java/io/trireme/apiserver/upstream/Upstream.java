@@ -5,16 +5,26 @@ import static java.util.Objects.requireNonNull;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 
+import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpVersion;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.BodySink;
 import io.trireme.apiserver.BodyWriter;
 import io.trireme.apiserver.HttpHeaders;
-import io.trireme.apiserver.upstream.UpstreamException.Reason;
+import io.trireme.apiserver.upstream.AllowedDestinations.DestinationRefusedException;
+import io.trireme.apiserver.upstream.ProxyVariables.HttpProxy;
+import io.trireme.serving.client.HttpConnection;
+import io.trireme.serving.client.UpstreamException;
+import io.trireme.serving.client.UpstreamException.Reason;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -22,7 +32,7 @@ import java.util.concurrent.Semaphore;
 /** Has requests answered by other servers. Any thread may use it; it owns none. */
 public final class Upstream {
     private final UpstreamConfig config;
-    private final Dialer dialer;
+
     private final ProxyVariables proxies;
     private final Semaphore places;
     private final Counter connections;
@@ -37,7 +47,7 @@ public final class Upstream {
     /** Only for destinations that the operator chose: a proxy can reach any address. */
     Upstream(UpstreamConfig config, MetricRegistry metrics, ProxyVariables proxies) {
         this.config = requireNonNull(config, "config");
-        this.dialer = new Dialer(config, proxies);
+
         this.proxies = proxies;
         this.places = new Semaphore(config.connectionsMax());
         this.connections = metrics.counter("trireme_upstream_connections");
@@ -86,10 +96,11 @@ public final class Upstream {
     private UpstreamReply answered(ApiRequest request, Forwarding forwarding) throws IOException {
         Optional<Long> deadline =
                 forwarding.replyMax().map(limit -> System.nanoTime() + limit.toNanos());
-        var connection = connect(request, forwarding.destination(), deadline);
+        var connection = reserve();
         boolean done = false;
         Optional<Upload> upload = Optional.empty();
         try {
+            connect(connection, forwarding.destination(), deadline);
             request.stream()
                     .ifPresent(client -> {
                         if (forwarding.endless()) {
@@ -137,32 +148,102 @@ public final class Upstream {
         }
     }
 
-    private UpstreamConnection connect(
-            ApiRequest request, Destination destination, Optional<Long> deadline)
-            throws IOException {
+    private HttpConnection reserve() {
         if (!places.tryAcquire()) {
             throw new UpstreamException(
                     Reason.TOO_MANY,
                     config.connectionsMax() + " connections to other servers are open");
         }
-        boolean done = false;
+        connections.inc();
+        return new HttpConnection(
+                config.headerBytesMax(),
+                config.connectMax(),
+                () -> {
+                    connections.dec();
+                    places.release();
+                });
+    }
+
+    private void connect(
+            HttpConnection connection, Destination destination, Optional<Long> deadline)
+            throws IOException {
+        var proxy = proxies.find(destination);
+        if (proxy.isEmpty()) {
+            connectDirectly(connection, destination, deadline);
+            return;
+        }
         try {
-            var connection =
-                    new UpstreamConnection(
-                            dialer.dial(destination, deadline),
-                            request.method().equals("HEAD"),
-                            config.headerBytesMax(),
-                            () -> {
-                                connections.dec();
-                                places.release();
-                            });
-            connections.inc();
-            done = true;
-            return connection;
-        } finally {
-            if (!done) {
-                places.release();
+            connectDirectly(connection, proxy.get().destination(), deadline);
+            // Plain HTTP needs no tunnel: the request is addressed to the proxy.
+            if (destination.tls().isPresent()) {
+                tunnel(connection, proxy.get(), destination, deadline);
             }
+        } catch (UpstreamException e) {
+            throw new UpstreamException(e.reason(), "proxyconnect tcp: " + e.getMessage(), e);
+        }
+        startTls(connection, destination, deadline);
+    }
+
+    /** Asks a proxy for a tunnel (RFC 9110 §9.3.6). */
+    private static void tunnel(
+            HttpConnection connection,
+            HttpProxy proxy,
+            Destination destination,
+            Optional<Long> deadline)
+            throws IOException {
+        var request =
+                new DefaultHttpRequest(
+                        HttpVersion.HTTP_1_1, HttpMethod.CONNECT, destination.hostAndPort());
+        request.headers().set("Host", destination.hostAndPort());
+        proxy.headers().forEach(request.headers()::add);
+        try {
+            // The client speaks first in TLS, so this cannot read past the proxy's response.
+            connection.send(request);
+            var status = connection.readHead(deadline).status();
+            if (status.code() / 100 != 2) {
+                throw new IOException(status.toString());
+            }
+        } catch (IOException e) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw e;
+            }
+            throw new UpstreamException(Reason.UNREACHABLE, e.getMessage(), e);
+        }
+    }
+
+    /** Tries each allowed address of the destination. */
+    private void connectDirectly(
+            HttpConnection connection, Destination destination, Optional<Long> deadline)
+            throws IOException {
+        UpstreamException failure = null;
+        for (InetAddress address : addresses(destination)) {
+            try {
+                connection.connect(new InetSocketAddress(address, destination.port()), deadline);
+                startTls(connection, destination, deadline);
+                return;
+            } catch (UpstreamException e) {
+                failure = e;
+            }
+        }
+        throw failure;
+    }
+
+    private static void startTls(
+            HttpConnection connection, Destination destination, Optional<Long> deadline)
+            throws IOException {
+        if (destination.tls().isPresent()) {
+            connection.startTls(
+                    socket -> destination.tls().get().secure(socket, destination.host()), deadline);
+        }
+    }
+
+    private List<InetAddress> addresses(Destination destination) {
+        try {
+            return config.allowed().resolve(destination);
+        } catch (DestinationRefusedException e) {
+            throw new UpstreamException(Reason.NOT_ALLOWED, "dial tcp: " + e.getMessage(), e);
+        } catch (IOException _) {
+            throw UpstreamException.unknownHost(destination.host());
         }
     }
 

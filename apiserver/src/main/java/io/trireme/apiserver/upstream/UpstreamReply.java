@@ -1,7 +1,9 @@
 package io.trireme.apiserver.upstream;
 
 import io.trireme.apiserver.HttpHeaders;
-import io.trireme.apiserver.upstream.UpstreamException.Reason;
+import io.trireme.serving.client.HttpConnection;
+import io.trireme.serving.client.UpstreamException;
+import io.trireme.serving.client.UpstreamException.Reason;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -12,10 +14,10 @@ import java.util.Optional;
 public final class UpstreamReply implements AutoCloseable {
     private final int status;
     private final HttpHeaders headers;
-    private final UpstreamConnection connection;
+    private final HttpConnection connection;
     private final Upload upload;
 
-    UpstreamReply(int status, HttpHeaders headers, UpstreamConnection connection, Upload upload) {
+    UpstreamReply(int status, HttpHeaders headers, HttpConnection connection, Upload upload) {
         this.status = status;
         this.headers = headers;
         this.connection = connection;
@@ -77,7 +79,7 @@ public final class UpstreamReply implements AutoCloseable {
         return connection.hasMoreBody();
     }
 
-    UpstreamConnection connection() {
+    HttpConnection connection() {
         return connection;
     }
 

@@ -8,7 +8,8 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.QueryParameters;
-import io.trireme.apiserver.upstream.UpstreamException.Reason;
+import io.trireme.serving.client.UpstreamException;
+import io.trireme.serving.client.UpstreamException.Reason;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -10,8 +10,8 @@ import io.trireme.apiserver.QueryParameters;
 import io.trireme.apiserver.upstream.ClientIdentity;
 import io.trireme.apiserver.upstream.Destination;
 import io.trireme.apiserver.upstream.Forwarding;
-import io.trireme.apiserver.upstream.UpstreamException;
 import io.trireme.apiserver.upstream.UpstreamTls;
+import io.trireme.serving.client.UpstreamException;
 import io.trireme.serving.http.TestPki;
 
 import org.junit.jupiter.api.AfterEach;

@@ -15,7 +15,7 @@ import io.trireme.apiserver.upstream.FakeUpstream;
 import io.trireme.apiserver.upstream.Forwarding;
 import io.trireme.apiserver.upstream.Upstream;
 import io.trireme.apiserver.upstream.UpstreamConfig;
-import io.trireme.apiserver.upstream.UpstreamException;
+import io.trireme.serving.client.UpstreamException;
 import io.trireme.serving.http.RequestHandler;
 import io.trireme.serving.http.Wire;
 

@@ -1,8 +1,5 @@
 package io.trireme.serving.client;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.ssl.SslHandler;
 import io.trireme.api.io.SslContexts;
 
 import java.io.IOException;
@@ -15,7 +12,6 @@ import java.util.Optional;
 
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
 
@@ -75,22 +71,6 @@ public final class ClientTls {
             }
         }
         return socket;
-    }
-
-    /** Returns a handler for one Netty connection that accepts any server. */
-    public static SslHandler insecureHandler(String host) {
-        var engine = insecure().context.createSSLEngine();
-        engine.setUseClientMode(true);
-        var parameters = engine.getSSLParameters();
-        parameters.setServerNames(HostNames.indication(host));
-        engine.setSSLParameters(parameters);
-        return new SslHandler(engine) {
-            @Override
-            protected void decode(ChannelHandlerContext channel, ByteBuf in, List<Object> out)
-                    throws SSLException {
-                PeerCertificateProvider.during(() -> super.decode(channel, in, out));
-            }
-        };
     }
 
     private void verifyChain(X509Certificate[] chain) throws CertificateException {

@@ -13,7 +13,7 @@ import io.netty.handler.codec.http.HttpVersion;
  * length, and a length beside chunks. The decoded headers state at most one framing, the one that
  * was used, so a proxy can forward them.
  */
-public final class ResponseDecoder extends HttpResponseDecoder {
+final class ResponseDecoder extends HttpResponseDecoder {
     private static final int CHUNK_BYTES_MAX = 32 * 1024;
 
     private final boolean bodiless;
@@ -21,7 +21,7 @@ public final class ResponseDecoder extends HttpResponseDecoder {
     /**
      * @param bodiless whether the response has no body whatever its headers say, as for HEAD
      */
-    public ResponseDecoder(boolean bodiless, int headerBytesMax) {
+    ResponseDecoder(boolean bodiless, int headerBytesMax) {
         super(
                 new HttpDecoderConfig()
                         .setMaxInitialLineLength(headerBytesMax)

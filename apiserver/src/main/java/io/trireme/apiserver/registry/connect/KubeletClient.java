@@ -8,7 +8,7 @@ import io.trireme.apiserver.upstream.Destination;
 import io.trireme.apiserver.upstream.Forwarding;
 import io.trireme.apiserver.upstream.Upstream;
 import io.trireme.apiserver.upstream.UpstreamConfig;
-import io.trireme.apiserver.upstream.UpstreamException;
+import io.trireme.serving.client.UpstreamException;
 
 import tools.jackson.databind.node.ObjectNode;
 

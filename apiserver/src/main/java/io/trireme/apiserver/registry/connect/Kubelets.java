@@ -7,8 +7,8 @@ import io.trireme.apiserver.registry.admission.LiveReader;
 import io.trireme.apiserver.registry.object.Failures;
 import io.trireme.apiserver.registry.object.ObjectMeta;
 import io.trireme.apiserver.upstream.Destination;
-import io.trireme.apiserver.upstream.UpstreamException;
 import io.trireme.serving.client.ServerVerifier;
+import io.trireme.serving.client.UpstreamException;
 
 import tools.jackson.databind.node.ObjectNode;
 

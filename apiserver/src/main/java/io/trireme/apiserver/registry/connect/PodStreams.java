@@ -19,9 +19,9 @@ import io.trireme.apiserver.registry.object.ObjectMeta;
 import io.trireme.apiserver.upstream.Destination;
 import io.trireme.apiserver.upstream.Forwarding;
 import io.trireme.apiserver.upstream.Upstream;
-import io.trireme.apiserver.upstream.UpstreamException;
 import io.trireme.apiserver.upstream.UpstreamReply;
 import io.trireme.apiserver.upstream.UrlPath;
+import io.trireme.serving.client.UpstreamException;
 
 import tools.jackson.databind.node.ObjectNode;
 

@@ -17,14 +17,16 @@ import io.trireme.node.kubelet.env.VariableExpansion;
 import io.trireme.node.kubelet.pod.PodPlan;
 import io.trireme.node.kubelet.probe.v1.GrpcHealth;
 import io.trireme.node.kubelet.probe.v1.HealthGrpc;
+import io.trireme.serving.client.HttpConnection;
+import io.trireme.serving.client.UpstreamException;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Optional;
 
 /** The actions of probes and hooks. Each blocks for at most its timeout. */
 public final class Checks {
@@ -32,13 +34,13 @@ public final class Checks {
 
     private final ContainerRuntime runtime;
     private final EventLoopGroup eventLoops;
-    private final HttpGet http;
+    private final HttpProbe http;
     private final ProbeMetrics metrics = new ProbeMetrics();
 
     public Checks(ContainerRuntime runtime, EventLoopGroup eventLoops) {
         this.runtime = runtime;
         this.eventLoops = eventLoops;
-        this.http = new HttpGet(eventLoops);
+        this.http = new HttpProbe(eventLoops);
     }
 
     public ProbeMetrics metrics() {
@@ -71,7 +73,7 @@ public final class Checks {
         }
     }
 
-    private static CheckResult resultOf(HttpGet.Response response) {
+    private static CheckResult resultOf(HttpProbe.Response response) {
         return switch (response.status() / 100) {
             case 2 -> CheckResult.SUCCESS;
             case 3 ->
@@ -141,17 +143,14 @@ public final class Checks {
 
     private static CheckResult connect(String host, int port, Duration timeout)
             throws InterruptedException {
-        try (var socket = new Socket()) {
-            socket.connect(
-                    new InetSocketAddress(host, port),
-                    (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE));
+        try (var connection = new HttpConnection(0, timeout, () -> {})) {
+            connection.connect(new InetSocketAddress(host, port), Optional.empty());
             return CheckResult.SUCCESS;
-        } catch (IOException e) {
+        } catch (IOException | UpstreamException e) {
             if (Thread.interrupted()) {
                 throw new InterruptedException("probe canceled");
             }
-            return CheckResult.failure(
-                    "dial tcp " + host + ":" + port + ": " + HttpGet.describe(e));
+            return CheckResult.failure(e.getMessage());
         }
     }
 

@@ -228,6 +228,34 @@ class ChecksIT {
     }
 
     @Test
+    void handshakeThatTricklesFailsAtTheTimeout() throws Exception {
+        try (var listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var thread = Executors.newVirtualThreadPerTaskExecutor()) {
+            listener.setSoTimeout(30_000);
+            var result =
+                    thread.submit(() ->
+                            probe(
+                                    "'httpGet':{'scheme':'HTTPS','port':"
+                                            + listener.getLocalPort()
+                                            + "}",
+                                    2));
+            try (var socket = listener.accept()) {
+                // The header of a TLS record of 16,000 bytes.
+                socket.getOutputStream().write(new byte[] {22, 3, 3, 0x3e, (byte) 0x80});
+                await().atMost(Duration.ofMinutes(1))
+                        .ignoreExceptionsInstanceOf(IOException.class)
+                        .until(() -> {
+                            if (!result.isDone()) {
+                                socket.getOutputStream().write(0);
+                            }
+                            return result.isDone();
+                        });
+            }
+            assertTrue(result.get().contains("deadline exceeded"), result.get());
+        }
+    }
+
+    @Test
     void tcpProbeFollowsTheListener() throws InterruptedException {
         assertEquals("SUCCESS", probe("'tcpSocket':{'port':'web'}", 30));
         server.stop(0);

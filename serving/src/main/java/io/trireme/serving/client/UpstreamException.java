@@ -1,4 +1,4 @@
-package io.trireme.apiserver.upstream;
+package io.trireme.serving.client;
 
 /**
  * Another server did not answer. The message is in Go's words, which clients of Kubernetes know:
@@ -28,14 +28,19 @@ public final class UpstreamException extends RuntimeException {
 
     private final Reason reason;
 
-    UpstreamException(Reason reason, String message) {
+    public UpstreamException(Reason reason, String message) {
         super(message);
         this.reason = reason;
     }
 
-    UpstreamException(Reason reason, String message, Throwable cause) {
+    public UpstreamException(Reason reason, String message, Throwable cause) {
         super(message, cause);
         this.reason = reason;
+    }
+
+    public static UpstreamException unknownHost(String host) {
+        return new UpstreamException(
+                Reason.UNKNOWN_HOST, "dial tcp: lookup " + host + ": no such host");
     }
 
     public Reason reason() {
