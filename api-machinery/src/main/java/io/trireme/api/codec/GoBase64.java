@@ -29,17 +29,13 @@ final class GoBase64 {
      * because the parser would decode it to chars and copy it twice more.
      */
     static String canonical(JsonParser parser, byte[] input) {
-        // A parser of text, as for malformed UTF-8, has no byte offsets.
-        int quote = (int) parser.currentTokenLocation().getByteOffset();
-        if (quote >= 0) {
-            int start = quote + 1;
-            int end = afterDigits(input, start);
-            for (int padding = 0; padding < 2 && JsonBytes.at(input, end) == '='; padding++) {
-                end++;
-            }
-            if (JsonBytes.at(input, end) == '"' && (end - start) % 4 == 0) {
-                return new String(input, start, end - start, ISO_8859_1);
-            }
+        int start = (int) parser.currentTokenLocation().getByteOffset() + 1;
+        int end = afterDigits(input, start);
+        for (int padding = 0; padding < 2 && JsonBytes.at(input, end) == '='; padding++) {
+            end++;
+        }
+        if (JsonBytes.at(input, end) == '"' && (end - start) % 4 == 0) {
+            return new String(input, start, end - start, ISO_8859_1);
         }
         return canonical(parser.getString());
     }

@@ -85,7 +85,9 @@ final class RecordedAnswer {
                             answer.body(),
                             GoMapOrder.decides(topic, exchange.title())
                                     ? GoMapOrder::settled
-                                    : UnaryOperator.identity());
+                                    : ParserSentences.areIn(recorded)
+                                            ? ParserSentences::removed
+                                            : UnaryOperator.identity());
             case "hex" -> {
                 var expected = ProtobufBodies.masked(HexFormat.of().parseHex(recorded.strip()));
                 var actual = ProtobufBodies.masked(answer.bytes());
