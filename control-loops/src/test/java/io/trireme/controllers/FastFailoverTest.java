@@ -196,7 +196,7 @@ final class FastFailoverTest {
         assertEquals("evicted", pass(2, "b", "c"));
     }
 
-    /** Like an agent of 0.3.0, the new one here leaves the notice in the Lease. */
+    /** The new agent here leaves the notice in the Lease. */
     @Test
     void newAgentMayMissRenewalsOnlyInItsFirst30Seconds() throws InterruptedException {
         announceRestart();

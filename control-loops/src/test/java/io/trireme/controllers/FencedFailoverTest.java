@@ -53,6 +53,7 @@ import io.trireme.controllers.nodelifecycle.NodeLifecycleConfig;
 import io.trireme.controllers.nodelifecycle.NodeLifecycleLoop;
 import io.trireme.controllers.podgc.PodGcConfig;
 import io.trireme.controllers.podgc.PodGcLoop;
+import io.trireme.controllers.volume.FencedVolumes;
 import io.trireme.controllers.workload.NodeStates;
 
 import org.junit.jupiter.api.AfterEach;
@@ -184,13 +185,14 @@ final class FencedFailoverTest {
 
     @Test
     void silentNodeIsTaintedAndThenLosesItsPodAndVolume() throws InterruptedException {
+        describeAttachment(Map.of());
         start();
         renew(17, uid);
 
         assertEquals("kept", pass(16.75));
         assertEquals("kept, tainted", pass(3));
         assertEquals("deleted, tainted", pass(0.25));
-        assertEquals(List.of(OTHER_VOLUME), node().getStatus().getVolumesInUse());
+        assertTrue(isReleased());
         assertEquals(
                 Set.of(uid),
                 FenceDeclaration.revokedIn(client.resource(Lease.class).require(LEASE)));
@@ -266,7 +268,7 @@ final class FencedFailoverTest {
         renew(17, "another");
 
         assertStays(
-                "its node has not declared that it enforces the fence. A stock kubelet or an older agent never does");
+                "its node has not declared that it enforces the fence. A stock kubelet never does");
     }
 
     @Test
@@ -358,11 +360,12 @@ final class FencedFailoverTest {
 
     @Test
     void revocationWithoutAProofReleasesNoVolume() throws InterruptedException {
+        describeAttachment(Map.of());
         startWithoutRevokingDriver();
         revoked.add(uid);
         renew(17);
 
-        assertEquals(List.of(VOLUME, OTHER_VOLUME), node().getStatus().getVolumesInUse());
+        assertFalse(isReleased());
     }
 
     @Test
@@ -385,7 +388,7 @@ final class FencedFailoverTest {
         readiness.wake("a");
         assertFalse(NodeStates.ready(node()));
         assertEquals(List.of("trireme-fenced:NoSchedule"), outOfService());
-        assertEquals(List.of(OTHER_VOLUME), node().getStatus().getVolumesInUse());
+        assertTrue(isReleased());
 
         guarded.clear();
         revoked.add(uid);
@@ -622,6 +625,14 @@ final class FencedFailoverTest {
         assertEquals(List.of("a"), attachedNodes());
         reportInUse(OTHER_VOLUME);
         assertEquals(List.of(), attachedNodes());
+    }
+
+    private boolean isReleased() {
+        return server.stored(VolumeAttachment.class)
+                .getFirst()
+                .getMetadata()
+                .getAnnotations()
+                .containsKey(FencedVolumes.RELEASED);
     }
 
     private void startGuarded() throws InterruptedException {

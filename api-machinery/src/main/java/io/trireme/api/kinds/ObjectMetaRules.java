@@ -127,7 +127,7 @@ public final class ObjectMetaRules {
     private static void checkOwners(JsonNode metadata, Problems problems) {
         String field = "metadata.ownerReferences";
         var owners = Fields.objects(metadata, "ownerReferences");
-        // A version that the first release stored must not block the removal of a finalizer.
+        // An invalid version that is already stored must not block the removal of a finalizer.
         var storedVersions = new HashSet<String>();
         for (var stored : Fields.objects(problems.replaced(), "metadata", "ownerReferences")) {
             storedVersions.add(Fields.text(stored, "apiVersion"));

@@ -21,8 +21,8 @@ public enum Relation {
      */
     UNCONFIRMED,
     /**
-     * The store is past the position, and has no record of that time: it is too long ago, or an
-     * older release ran then. Asking again does not help.
+     * The store is past the position, and has no record of that time: it may be too long ago.
+     * Asking again does not help.
      */
     UNKNOWN
 }

@@ -32,7 +32,7 @@ import javax.net.ssl.X509TrustManager;
 public final class KubeconfigCredentials implements Credentials {
     private static final Logger log = LoggerFactory.getLogger(KubeconfigCredentials.class);
 
-    /** Release 0.3.0 accepts these, and the server is verified all the same. */
+    /** Ignoring these is safe: the server is still verified. */
     private static final List<String> IGNORED = List.of("proxy-url", "insecure-skip-tls-verify");
 
     private static final List<String> UNSUPPORTED =

@@ -44,7 +44,7 @@ public record FenceDeclaration(
     private static final String REVOKED = "trireme.io/fence-revoked";
     private static final String GUARDED = "trireme.io/fence-guarded";
 
-    /** An agent of 0.3.0 updates {@link #RENEWAL}, but carries {@link #GUARDED} along unread. */
+    /** Controllers trust {@link #GUARDED} only if this names the latest renewal. */
     private static final String GUARDED_RENEWAL = "trireme.io/fence-guarded-renewal";
 
     /** Names the restored renewal, so that the next one of any agent ends its effect. */
@@ -77,8 +77,8 @@ public record FenceDeclaration(
     }
 
     /**
-     * The declaration of the Lease's latest renewal. An older agent or a stock kubelet keeps
-     * annotations that it does not know, so those of an earlier renewal are ignored.
+     * The declaration of the Lease's latest renewal. A stock kubelet keeps annotations that it does
+     * not know, so those of an earlier renewal are ignored.
      */
     public static FenceDeclaration of(Lease lease) {
         String seconds = annotation(lease, SECONDS);

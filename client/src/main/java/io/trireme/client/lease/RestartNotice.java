@@ -6,7 +6,7 @@ import java.time.Duration;
 
 /**
  * The annotation of a node's Lease by which a stopping agent says that another one will follow. It
- * names its renewal, because an older agent keeps annotations that it does not know.
+ * names its renewal, because a stock kubelet keeps annotations that it does not know.
  */
 public final class RestartNotice {
     /** The time that an agent which stops in order leaves to the next one. */

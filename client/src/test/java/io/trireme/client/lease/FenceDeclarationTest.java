@@ -42,7 +42,7 @@ final class FenceDeclarationTest {
     }
 
     @Test
-    void renewalByAnOlderAgentVoidsTheDeclaration() {
+    void renewalByAStockKubeletVoidsTheDeclaration() {
         lease.getSpec().setRenewTime(lease.getSpec().getRenewTime().plusSeconds(10));
 
         assertEquals(FenceDeclaration.NONE, FenceDeclaration.of(lease));

@@ -57,9 +57,7 @@ record NodeClaimPlan(NodeClaim stored, String nodeUid, String kubeletVersion, In
     NodeClaim current() {
         NodeClaim claim = stored;
         if (claim.hasLostNode(nodeUid)) {
-            // A Node that is back already may have a certificate from a server of an older release.
-            Instant last =
-                    nodeUid.isEmpty() ? max(claim.lastIssued(), issueTime()) : claim.lastIssued();
+            Instant last = max(claim.lastIssued(), issueTime());
             claim = new NodeClaim(last.plusSeconds(1), last, "", "");
         }
         if (nodeUid.isEmpty()) {

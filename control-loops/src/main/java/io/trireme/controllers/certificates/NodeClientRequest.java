@@ -61,7 +61,7 @@ record NodeClientRequest(
                         metadata.getAnnotations().containsKey(NodeClaim.SHARED_ANNOTATION)));
     }
 
-    /** A server of an older release records no certificate, so the CSR's own age is the limit. */
+    /** If a stored CSR does not record its sender's certificate, its own age is the limit. */
     private static Optional<Instant> findSenderTime(CertificateSigningRequest request) {
         List<String> recorded =
                 request.getSpec().getExtra().getOrDefault(NodeClaim.ISSUED_EXTRA, List.of());

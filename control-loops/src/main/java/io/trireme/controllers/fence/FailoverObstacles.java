@@ -139,7 +139,7 @@ public final class FailoverObstacles {
             return Optional.empty();
         }
         return Optional.of(
-                "its node has not declared that it enforces the fence. A stock kubelet or an older agent never does");
+                "its node has not declared that it enforces the fence. A stock kubelet never does");
     }
 
     private Optional<String> findUnproven(Pod pod, List<PersistentVolume> volumes) {

@@ -2,8 +2,6 @@ package io.trireme.controllers.fence;
 
 import static io.trireme.controllers.fence.FailoverObstacles.isProvenByExpiry;
 
-import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.NodeStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
@@ -20,7 +18,6 @@ import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.volume.FencedVolumes;
 import io.trireme.controllers.workload.PodDisruption;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -60,7 +57,7 @@ record RevokedPods(ClusterCaches caches, FencedVolumes volumes, LeaderTerm term)
         for (String volume : unused) {
             release(CsiVolumeId.parse(volume).orElseThrow().attachmentName(node), revoked);
         }
-        reportUnused(node, unused);
+
         for (Pod pod : byRevoked.get(true)) {
             delete(pod);
         }
@@ -81,28 +78,6 @@ record RevokedPods(ClusterCaches caches, FencedVolumes volumes, LeaderTerm term)
             if (!e.isNotFound()) {
                 throw e;
             }
-        }
-    }
-
-    /** A lost node cannot correct its own report, which is all that a leader of 0.3.0 reads. */
-    private void reportUnused(String name, Set<String> unused) throws InterruptedException {
-        ResourceClient<Node> nodes = term.client().resource(Node.class);
-        Optional<Node> node = unused.isEmpty() ? Optional.empty() : nodes.find("", name);
-        var inUse =
-                new ArrayList<>(
-                        node.map(Node::getStatus)
-                                .map(NodeStatus::getVolumesInUse)
-                                .orElse(List.of()));
-        if (inUse.removeAll(unused)) {
-            var version =
-                    Map.of(
-                            "resourceVersion",
-                            node.orElseThrow().getMetadata().getResourceVersion());
-            Node _ =
-                    nodes.patchStatus(
-                            ObjectKey.clusterScoped(name),
-                            PatchType.MERGE,
-                            Map.of("metadata", version, "status", Map.of("volumesInUse", inUse)));
         }
     }
 

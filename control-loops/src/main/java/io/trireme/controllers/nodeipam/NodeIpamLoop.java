@@ -147,7 +147,7 @@ public final class NodeIpamLoop {
                         .normal(
                                 node,
                                 "WaitingForWireGuard",
-                                "The node joins the pod network once its agent has published a WireGuard key; agents up to 0.3.0 cannot");
+                                "The node joins the pod network once its agent has published a WireGuard key");
             }
         }
     }

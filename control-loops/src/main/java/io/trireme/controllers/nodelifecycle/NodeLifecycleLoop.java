@@ -242,7 +242,7 @@ public final class NodeLifecycleLoop {
         return sign;
     }
 
-    /** A stock kubelet, a hollow node and an older agent keep their long Lease and grace period. */
+    /** A stock kubelet and a hollow node keep their long Lease and grace period. */
     private boolean isShort(LeaseSpec lease) {
         Integer seconds = lease.getLeaseDurationSeconds();
         return seconds != null

@@ -34,8 +34,8 @@ record PodGcPlan(Map<Pod, Reason> remove, SortedMap<String, Instant> missingSinc
     }
 
     /**
-     * The Lease of an older agent goes with its Node, so wait out the longest deadline: that of an
-     * agent's restart.
+     * A Lease may be deleted with its Node, so wait out the longest deadline: that of an agent's
+     * restart.
      */
     private static final Duration FENCED_QUARANTINE = Duration.ofSeconds(100);
 

@@ -119,7 +119,7 @@ final class NodeClaimPlanTest {
                 () ->
                         plan.findObjection(NodeClientRequest.find(request, "").orElseThrow())
                                 .isPresent();
-        assertFalse(denied.getAsBoolean(), "sent through an older server");
+        assertFalse(denied.getAsBoolean(), "the CSR records no certificate");
         request.getSpec().setExtra(Map.of(NodeClaim.ISSUED_EXTRA, List.of(JOINED.toString())));
         assertFalse(denied.getAsBoolean());
         request.getSpec()
@@ -149,10 +149,10 @@ final class NodeClaimPlanTest {
     }
 
     @Test
-    void nodeThatLeftAndJoinedUnderAnOlderLeaderKeepsItsNewCertificate() {
+    void recreatedNodeRevokesTheCertificatesOfItsPredecessor() {
         NodeClaim claim = new NodeClaimPlan(BOUND, "new", AGENT, NOW).current();
         assertTrue(claim.revokes(JOINED));
-        assertFalse(claim.revokes(JOINED.plusSeconds(60)));
+        assertFalse(claim.revokes(NOW));
         assertEquals("new", claim.nodeUid());
     }
 

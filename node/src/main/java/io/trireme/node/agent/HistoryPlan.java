@@ -65,10 +65,7 @@ record HistoryPlan(FollowedHistory own, Duration silence) {
         };
     }
 
-    /**
-     * A store that an earlier release founded records no origin, so an empty one looks like its
-     * rollback.
-     */
+    /** A store may have no record of its origin, so an empty one looks like its rollback. */
     private Relation relation(Offer offer) {
         Relation relation = own.relationOf(offer.report());
         return offer.lacksNode()

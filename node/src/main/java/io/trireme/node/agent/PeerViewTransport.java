@@ -6,10 +6,7 @@ import io.trireme.client.ApiResponse;
 import io.trireme.client.ApiStream;
 import io.trireme.client.ApiTransport;
 
-/**
- * A transport whose watches of all Nodes ask for the {@link NodePeerView}. Servers up to release
- * 0.3.0 ignore that, and send whole Nodes.
- */
+/** A transport whose watches of all Nodes ask for the {@link NodePeerView}. */
 record PeerViewTransport(ApiTransport next) implements ApiTransport {
     @Override
     public ApiResponse call(ApiCall call) throws InterruptedException {

@@ -34,9 +34,6 @@ final class TrustFollower implements AutoCloseable {
     private static final Duration POLL = Duration.ofSeconds(10);
     private static final Duration RENEWAL_POLL = Duration.ofSeconds(1);
 
-    /** A server of an older release does not have the path. */
-    private static final Duration UNSUPPORTED_POLL = Duration.ofMinutes(1);
-
     /** After so many fast polls, a renewal is waiting for an operator. */
     private static final int RENEWAL_POLLS_MAX = 60;
 
@@ -100,7 +97,7 @@ final class TrustFollower implements AutoCloseable {
         ApiResponse response = node.client().call(ApiCall.get(ClusterTrust.PATH));
         if (!response.success()) {
             // With 503, the servers are between two stages of a rotation.
-            return response.status() >= 500 ? POLL.dividedBy(2) : UNSUPPORTED_POLL;
+            return response.status() >= 500 ? POLL.dividedBy(2) : POLL;
         }
         JsonNode body = ObjectCodec.read(response.body(), JsonNode.class);
         var trust =

@@ -32,8 +32,7 @@ public final class LeaseHandover implements LeaseExtension {
             return () -> {};
         }
         RestartNotice.addTo(lease);
-        // Servers of 0.3.0 ignore the notice, but give a long Lease the standard grace period.
-        lease.getSpec().setLeaseDurationSeconds(NodeLease.DURATION_SECONDS);
+
         return confirmed::countDown;
     }
 }

@@ -33,7 +33,7 @@ public record LeaseHolder(String boot, String machine, String address, String pr
         return Sha256.hex(text).substring(0, 12);
     }
 
-    /** Empty if only a stock kubelet or an agent of an earlier release has renewed the Lease. */
+    /** Empty if no agent has put its name on the Lease. */
     public static Optional<LeaseHolder> find(Lease lease) {
         String[] words =
                 lease.getMetadata().getAnnotations().getOrDefault(ANNOTATION, "").split(" ", -1);

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * The datagram that asks another agent to probe a node. It shares the port of the DNS server, and
- * begins like a DNS response with an unassigned opcode, which older agents drop.
+ * begins like a DNS response with an unassigned opcode, which no query has.
  */
 final class Hints {
     private static final byte[] HEADER = {

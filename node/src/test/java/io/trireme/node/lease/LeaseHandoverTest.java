@@ -27,7 +27,7 @@ final class LeaseHandoverTest {
                     .build();
 
     @Test
-    void handoverEndsOnlyWithAConfirmedNoticeInALongLease() throws InterruptedException {
+    void handoverEndsOnlyWithAConfirmedNotice() throws InterruptedException {
         Runnable earlier = handover.prepare(lease);
         handover.begin();
         earlier.run();
@@ -37,7 +37,6 @@ final class LeaseHandoverTest {
         confirm.run();
         assertTrue(handover.await(Duration.ZERO));
         assertTrue(RestartNotice.isIn(lease));
-        assertEquals(40, lease.getSpec().getLeaseDurationSeconds());
     }
 
     @Test
@@ -45,6 +44,5 @@ final class LeaseHandoverTest {
         RestartNotice.addTo(lease);
         handover.prepare(lease).run();
         assertEquals(Map.of(), lease.getMetadata().getAnnotations());
-        assertEquals(8, lease.getSpec().getLeaseDurationSeconds());
     }
 }

@@ -66,7 +66,7 @@ final class DeviceClassCheck {
         }
     }
 
-    /** Older servers did not compile selectors, and their classes must stay writable. */
+    /** A stored class may have a selector that does not compile, and must stay writable. */
     private static boolean isStored(JsonNode selector, JsonNode before) {
         return Fields.at(before, "spec", "selectors").valueStream().anyMatch(selector::equals);
     }

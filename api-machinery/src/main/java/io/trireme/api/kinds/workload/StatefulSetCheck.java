@@ -70,7 +70,7 @@ final class StatefulSetCheck {
         var closed = object.objectNode();
         object.path("spec").forEachEntry(closed::set);
         closed.remove(OPEN_TO_UPDATES);
-        // Defaulting overwrites these two, but the first release stored them as they were sent.
+        // Defaulting overwrites these two, but stored objects may have them as they were sent.
         if (closed.get("volumeClaimTemplates") instanceof ArrayNode claims) {
             closed.set("volumeClaimTemplates", claims.deepCopy());
             Fields.objects(closed, "volumeClaimTemplates")

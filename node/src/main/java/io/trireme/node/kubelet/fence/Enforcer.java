@@ -136,7 +136,7 @@ public final class Enforcer {
         }
     }
 
-    /** The enforcer of release 0.3.0, which may still run after an upgrade, ignores guards. */
+    /** An enforcer outlives upgrades, so check its stored script before promising a guard. */
     private boolean supportsGuards() throws IOException {
         return read(SCRIPT).contains("<guards");
     }
