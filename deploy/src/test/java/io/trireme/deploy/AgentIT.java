@@ -50,10 +50,13 @@ import io.trireme.node.agent.JoinConfig.TokenSource;
 import io.trireme.node.kubelet.CloudConfig;
 import io.trireme.node.kubelet.KubeletPolicy;
 import io.trireme.node.kubelet.eviction.EvictionConfig;
+import io.trireme.node.kubelet.fence.WatchdogSource;
+import io.trireme.node.kubelet.image.ImageFiles;
 import io.trireme.node.kubelet.image.ImageGcConfig;
 import io.trireme.node.kubelet.pod.Sysctls;
 import io.trireme.node.kubelet.shutdown.ShutdownConfig;
 import io.trireme.node.loadbalancer.AnnouncedPool;
+import io.trireme.node.offline.SavedStateMode;
 import io.trireme.node.proxy.ProxyPorts;
 import io.trireme.operations.join.ClusterTokens;
 import io.trireme.operations.join.JoinClient;
@@ -109,7 +112,10 @@ final class AgentIT {
                     Amounts.NONE,
                     new ImageGcConfig(100, 80, Duration.ZERO, Duration.ZERO),
                     new ShutdownConfig(Duration.ZERO, Duration.ZERO),
-                    Sysctls.SAFE_ONLY);
+                    new Sysctls(List.of()),
+                    Optional.empty(),
+                    WatchdogSource.NONE,
+                    ImageFiles.NONE);
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final TokenSource NO_TOKEN = Optional::empty;
 
@@ -170,7 +176,9 @@ final class AgentIT {
                 Duration.ZERO,
                 new AgentConfig.DnsSettings(Optional.empty(), "cluster.local", Optional.empty()),
                 ProxyPorts.NONE,
-                EnumSet.allOf(AgentConfig.Part.class));
+                EnumSet.allOf(AgentConfig.Part.class),
+                SavedStateMode.NO_SECRETS,
+                true);
     }
 
     private static Agent open(AgentConfig config, int daysAhead) throws Exception {

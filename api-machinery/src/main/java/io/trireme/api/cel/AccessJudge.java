@@ -10,11 +10,7 @@ public interface AccessJudge {
     /**
      * @param error why an authorizer could not decide; empty if all could
      */
-    record Answer(boolean allowed, String reason, String error) {
-        public Answer(boolean allowed, String reason) {
-            this(allowed, reason, "");
-        }
-    }
+    record Answer(boolean allowed, String reason, String error) {}
 
     /** An account of a namespace. */
     record ServiceAccount(String namespace, String name) {}

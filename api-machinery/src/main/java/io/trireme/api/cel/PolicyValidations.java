@@ -80,12 +80,7 @@ public final class PolicyValidations {
      */
     public record Finding(String message, String reason, boolean failed) {}
 
-    /** In the order of the policy; empty if all is met. */
-    public List<Finding> findings(AdmissionValues values) {
-        return List.copyOf(findingsByIndex(values).values());
-    }
-
-    /** The findings by the index of their validation. */
+    /** The findings by the index of their validation; empty if all are met. */
     public SortedMap<Integer, Finding> findingsByIndex(AdmissionValues values) {
         var run = new PolicyRun(values, variables, CelRules.OBJECT_COST_MAX);
         var findings = new TreeMap<Integer, Finding>();

@@ -71,18 +71,6 @@ public final class JsonPath {
         return List.copyOf(values);
     }
 
-    /** The names of a path that has nothing but names: {@code [spec, replicas]}. */
-    public Optional<List<String>> names() {
-        var names = new ArrayList<String>();
-        for (var step : steps) {
-            if (!(step instanceof Field(var name))) {
-                return Optional.empty();
-            }
-            names.add(name);
-        }
-        return Optional.of(List.copyOf(names));
-    }
-
     private static List<JsonNode> after(Step step, JsonNode value) {
         return switch (step) {
             case Field(var name) -> value.has(name) ? List.of(value.get(name)) : List.of();

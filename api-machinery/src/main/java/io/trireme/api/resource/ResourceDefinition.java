@@ -51,10 +51,6 @@ public record ResourceDefinition(
         return new GroupResource(kind.group(), plural);
     }
 
-    public boolean hasSubresource(String name) {
-        return subresources.containsKey(name);
-    }
-
     /** In which form its objects are stored. */
     public GroupVersionKind storageKind() {
         return custom.map(traits ->

@@ -3,16 +3,12 @@ package io.trireme.api.custom;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-
-import java.util.List;
-import java.util.Optional;
 
 class JsonPathTest {
     private static final JsonNode OBJECT =
@@ -64,11 +60,5 @@ class JsonPathTest {
     @ValueSource(strings = {".a[", ".a[?(@.b==]", ".a[x]", ".a[1:2:0]", ".a['b]", ".a]b[[0]"})
     void whatIsNoPathIsRefused(String path) {
         assertThrows(IllegalArgumentException.class, () -> JsonPath.parse(path).all(OBJECT));
-    }
-
-    @Test
-    void plainPathHasNames() {
-        assertEquals(Optional.of(List.of("spec", "size")), JsonPath.parse(".spec.size").names());
-        assertEquals(Optional.empty(), JsonPath.parse(".spec[0]").names());
     }
 }

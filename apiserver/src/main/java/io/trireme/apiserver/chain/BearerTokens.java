@@ -31,12 +31,6 @@ public final class BearerTokens {
     private final BootstrapTokens bootstrap;
     private final ExternalAuthentication external;
 
-    /** The cluster's own tokens only. */
-    public BearerTokens(
-            TokenFile file, Optional<ServiceAccountTokens> accounts, BootstrapTokens bootstrap) {
-        this(file, accounts, bootstrap, ExternalAuthentication.none());
-    }
-
     /**
      * @param accounts empty if this cluster signs no tokens
      */

@@ -85,11 +85,6 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
             InstantSource clock,
             RandomGenerator random) {}
 
-    /** A chain that audits nothing. */
-    public RequestChain(Parts parts) {
-        this(parts, Auditor.off());
-    }
-
     public RequestChain(Parts parts, Auditor auditor) {
         this.auditor = auditor;
         this.authentication =

@@ -36,7 +36,9 @@ record Sample(ObjectNode object, Schema schema, String collection, List<String> 
                         (ObjectNode) object,
                         definition.schema(),
                         (definition.namespaced() ? namespaced : prefix) + "/" + definition.plural(),
-                        WHOLE_OBJECT.stream().filter(definition::hasSubresource).toList());
+                        WHOLE_OBJECT.stream()
+                                .filter(definition.subresources()::containsKey)
+                                .toList());
             }
         }
         JsonNode spec =

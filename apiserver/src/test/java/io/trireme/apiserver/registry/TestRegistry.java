@@ -13,6 +13,7 @@ import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.QueryParameters;
 import io.trireme.apiserver.audit.Auditor;
+import io.trireme.apiserver.authentication.ExternalAuthentication;
 import io.trireme.apiserver.chain.BearerTokens;
 import io.trireme.apiserver.chain.NodeRevocation;
 import io.trireme.apiserver.chain.RequestChain;
@@ -116,7 +117,10 @@ public final class TestRegistry implements AutoCloseable {
     private RequestChain chain(Auditor auditor) {
         var tokens =
                 new BearerTokens(
-                        tokenFile(), api.tokens(), new BootstrapTokens(api.reader(), clock));
+                        tokenFile(),
+                        api.tokens(),
+                        new BootstrapTokens(api.reader(), clock),
+                        ExternalAuthentication.none());
         var router =
                 new Router(
                         new Router.Parts(

@@ -43,35 +43,6 @@ public record AgentConfig(
         SavedStateMode savedState,
         boolean podMetadataAccess) {
 
-    /** The configuration of an agent that saves its state without Secrets, and is on no cloud. */
-    public AgentConfig(
-            JoinConfig join,
-            Path dataDirectory,
-            String nodeName,
-            List<InetAddress> nodeAddresses,
-            KubeletSettings kubelet,
-            Path cniConfigDirectory,
-            Path localVolumesDirectory,
-            Duration localVolumesRetention,
-            DnsSettings dns,
-            ProxyPorts proxyPorts,
-            Set<Part> disabled) {
-        this(
-                join,
-                dataDirectory,
-                nodeName,
-                nodeAddresses,
-                kubelet,
-                cniConfigDirectory,
-                localVolumesDirectory,
-                localVolumesRetention,
-                dns,
-                proxyPorts,
-                disabled,
-                SavedStateMode.NO_SECRETS,
-                true);
-    }
-
     /** A part of the agent that can be switched off. */
     public enum Part {
         KUBELET,

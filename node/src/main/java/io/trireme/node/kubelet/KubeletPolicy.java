@@ -34,26 +34,6 @@ public record KubeletPolicy(
         WatchdogSource watchdogs,
         ImageFiles imageFiles) {
 
-    /** A policy without a watchdog, image archives or registry settings. */
-    public KubeletPolicy(
-            Optional<Path> manifestDirectory,
-            EvictionConfig eviction,
-            Amounts reserved,
-            ImageGcConfig imageGc,
-            ShutdownConfig shutdown,
-            Sysctls sysctls) {
-        this(
-                manifestDirectory,
-                eviction,
-                reserved,
-                imageGc,
-                shutdown,
-                sysctls,
-                Optional.empty(),
-                WatchdogSource.NONE,
-                ImageFiles.NONE);
-    }
-
     /** The amounts by which the node's allocatable resources are less than its capacity. */
     public Amounts unallocatable(Amounts capacity) {
         var margins = new TreeMap<String, Long>();

@@ -44,11 +44,6 @@ public final class NodeLease {
         renew(nodeUid, DURATION_SECONDS, LeaseExtension.NONE);
     }
 
-    /** Renews the Lease within the timing's timeout. */
-    public void renew(String nodeUid, LeaseTiming timing) throws InterruptedException {
-        renew(nodeUid, timing, LeaseExtension.NONE);
-    }
-
     /** Renews the Lease within the timing's timeout, with an extension's changes. */
     public void renew(String nodeUid, LeaseTiming timing, LeaseExtension extension)
             throws InterruptedException {

@@ -17,7 +17,6 @@ import java.util.stream.Stream;
  * @param allowedUnsafe names, or prefixes that end in {@code *}
  */
 public record Sysctls(List<String> allowedUnsafe) {
-    public static final Sysctls SAFE_ONLY = new Sysctls(List.of());
 
     private static final Set<String> SAFE =
             Set.of(

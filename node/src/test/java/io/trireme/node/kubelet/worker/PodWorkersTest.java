@@ -30,6 +30,8 @@ import io.trireme.node.kubelet.device.TestDevicePlugin;
 import io.trireme.node.kubelet.device.TestDraDriver;
 import io.trireme.node.kubelet.dra.v1alpha1.DraHealthApi.DeviceHealth;
 import io.trireme.node.kubelet.eviction.EvictionConfig;
+import io.trireme.node.kubelet.fence.WatchdogSource;
+import io.trireme.node.kubelet.image.ImageFiles;
 import io.trireme.node.kubelet.image.ImageGcConfig;
 import io.trireme.node.kubelet.pod.NodeState;
 import io.trireme.node.kubelet.pod.PodFootprint;
@@ -147,7 +149,10 @@ final class PodWorkersTest {
                                         new Quantity("24Mi"))),
                         new ImageGcConfig(100, 80, Duration.ZERO, Duration.ZERO),
                         new ShutdownConfig(Duration.ZERO, Duration.ZERO),
-                        Sysctls.SAFE_ONLY);
+                        new Sysctls(List.of()),
+                        Optional.empty(),
+                        WatchdogSource.NONE,
+                        ImageFiles.NONE);
         var machine = new Machine(machineCapacity, Machine.read(root, 10).info());
         var capacity = Amounts.of(machine.capacity());
         var allocatable = machine.capacityLess(policy.unallocatable(capacity));
