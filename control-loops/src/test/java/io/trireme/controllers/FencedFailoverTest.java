@@ -372,9 +372,7 @@ final class FencedFailoverTest {
     void guardedNodeIsOutOfServiceUntilItDropsTheRevocation() throws InterruptedException {
         ControlLoop lifecycle =
                 NodeLifecycleLoop.of(caches, NodeLifecycleConfig.DEFAULT, 1, metrics);
-        startWithoutRevokingDriver();
-        guarded.add(uid);
-        renew(32, uid);
+        startGuarded();
         var readiness = new ManualLoop<String>(lifecycle, termOf(lifecycle));
         readiness.wake("a");
         reconcileChanges(0);

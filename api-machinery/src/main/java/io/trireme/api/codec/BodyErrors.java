@@ -35,7 +35,14 @@ record BodyErrors(byte[] body, GroupVersionKind expected) {
     }
 
     ApiStatusException notJson(String why) {
-        return unrecognized("couldn't get version/kind; json parse error: " + why);
+        return unparsable("couldn't get version/kind; json parse error: " + why);
+    }
+
+    /** Omits the beginning of the body, which may hold a secret. */
+    ApiStatusException unparsable(String why) {
+        return Json.malformed(
+                "the object provided is unrecognized (must be of type %s): %s"
+                        .formatted(expected.kind(), why));
     }
 
     /** It is none of the kinds that are accepted here. */
@@ -73,10 +80,7 @@ record BodyErrors(byte[] body, GroupVersionKind expected) {
     }
 
     ApiStatusException unrecognized(String why) {
-        return new ApiStatusException(
-                ApiStatus.badRequest(
-                        "the object provided is unrecognized (must be of type %s): %s (%s)"
-                                .formatted(expected.kind(), why, summary())));
+        return unparsable(why + " (" + summary() + ")");
     }
 
     /** The beginning of the body: as text if it looks like JSON, else in hexadecimal. */

@@ -40,7 +40,8 @@ public final class Json {
      * The parts of Jackson's messages that quote a token, which may be a secret, or its settings.
      */
     private static final Pattern NOT_FOR_CLIENTS =
-            Pattern.compile("(?<=token) '[^']*'| \\([^(]*(\\[Source|Feature).*|: enable `.*");
+            Pattern.compile(
+                    "(?<=Unrecognized token) '[^']*'| \\([^(]*(\\[Source|Feature).*|: enable `.*");
 
     private static final JsonFactory FACTORY =
             JsonFactory.builder()

@@ -195,7 +195,7 @@ public final class ObjectDecoder {
         try {
             tree = YamlTrees.parse(body);
         } catch (ApiStatusException malformed) {
-            throw refusals.unrecognized(reason(malformed));
+            throw refusals.unparsable(reason(malformed));
         }
         if (isCustom(schema)) {
             return custom(tree.value(), tree.duplicateFields(), List.of());

@@ -288,7 +288,12 @@ class CustomTranscriptTest {
         try {
             decoded = decoding.decode();
         } catch (ApiStatusException refused) {
-            assertEquals(exchange.message(), refused.status().message());
+            // The sentences of JSON parsers differ.
+            String sentence = "(?<=json parse error: ).*";
+            assertEquals(
+                    exchange.message().replaceFirst(sentence, ""),
+                    refused.status().message().replaceFirst(sentence, ""));
+            assertEquals(exchange.replyBody().path("reason").asString(), refused.status().reason());
             assertEquals(exchange.status(), refused.status().code());
             return;
         }
