@@ -142,7 +142,7 @@ class ArchitectureTest {
     static final ArchRule bouncyCastleIsOnlyForPasswordsAndKeyFiles =
             noClasses()
                     .that()
-                    .resideOutsideOfPackages("io.trireme.store.etcd", "io.trireme.store.tls")
+                    .resideOutsideOfPackage("io.trireme.store.etcd")
                     .should()
                     .dependOnClassesThat()
                     .resideInAPackage("org.bouncycastle..");

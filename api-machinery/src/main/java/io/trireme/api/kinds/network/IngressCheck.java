@@ -13,7 +13,7 @@ import tools.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Optional;
 
-/** Ingresses. What an older server let in may stay; the flags say what that is. */
+/** Ingresses. Invalid values that are already stored may stay; the flags say what that is. */
 final class IngressCheck {
     private static final String CLASS_ANNOTATION = "kubernetes.io/ingress.class";
     static final String NO_IP = "must be a DNS name, not an IP address";

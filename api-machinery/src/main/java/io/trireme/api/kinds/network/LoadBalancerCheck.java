@@ -37,7 +37,7 @@ final class LoadBalancerCheck {
         balancerClass(spec, problems);
     }
 
-    /** Ranges that an older server let in may stay. */
+    /** Ranges that are already stored may stay. */
     private static void sourceRanges(ObjectNode service, JsonNode before, Problems problems) {
         boolean balanced = ServiceExposure.isBalanced(service.path("spec"));
         var ranges = Fields.strings(service, "spec", "loadBalancerSourceRanges");
@@ -153,7 +153,7 @@ final class LoadBalancerCheck {
         return points(object).stream().map(point -> Fields.text(point, "ip")).toList();
     }
 
-    /** An address that an older server let in may stay. */
+    /** An address that is already stored may stay. */
     private static void address(
             ObjectNode point, String field, List<String> known, Problems problems) {
         String ip = Fields.text(point, "ip");

@@ -13,8 +13,8 @@ import tools.jackson.databind.node.ObjectNode;
 import java.util.List;
 
 /**
- * What makes a Service invalid before its addresses and ports are allocated. Addresses that an
- * older server let in may stay.
+ * What makes a Service invalid before its addresses and ports are allocated. Addresses that are
+ * already stored may stay.
  */
 final class ServiceCheck {
     static final String TOPOLOGY_HINTS = "service.kubernetes.io/topology-aware-hints";
