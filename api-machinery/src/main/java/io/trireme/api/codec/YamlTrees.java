@@ -114,7 +114,6 @@ public final class YamlTrees {
      * @throws ApiStatusException 400, with a message that begins with {@code line N}
      */
     public static List<ObjectNode> parseAll(String text, ObjIntConsumer<ObjectNode> lines) {
-
         YamlTrees trees = new YamlTrees(YamlTabs.toSpaces(text));
         trees.mappings = lines;
         var documents = new ArrayList<ObjectNode>();
