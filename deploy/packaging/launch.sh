@@ -109,6 +109,9 @@ tuning() {
       -XX:Tier4InvocationThreshold=500000 -XX:Tier4CompileThreshold=1500000 -XX:Tier4BackEdgeThreshold=4000000
       -XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,java.math.BigInteger::*ontgomery*,0.001'
       '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.'{GCTR,GHASH,GaloisCounterMode,CounterMode}'::*,0.001') ;;
+    # It ends within a second: it needs no collection, and none of the methods that the training of `up` compiled.
+    status) common+=(-Xms64m -Xmn48m -Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData
+      -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining) ;;
     # The largest add-on or history takes hundreds of MiB as trees. A heap costs nothing until it is used.
     *) common+=(-Xms8m -Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
   esac

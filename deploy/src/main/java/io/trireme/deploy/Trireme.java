@@ -123,6 +123,9 @@ public final class Trireme implements Runnable {
 
     /** Runs a command in this process, and returns its exit code. */
     static int execute(String... args) {
+        if (args[0].equals("status")) {
+            ClientWarmUp.start();
+        }
         // Netty and the JDK's TLS put each key into a key store in memory. To encrypt it there
         // guards nothing, and with the usual 10,000 rounds it took a seventh of what a start
         // computes.
