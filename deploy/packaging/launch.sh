@@ -111,7 +111,9 @@ tuning() {
       '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.'{GCTR,GHASH,GaloisCounterMode,CounterMode}'::*,0.001') ;;
     # It ends within a second: it needs no collection, and none of the methods that the training of `up` compiled.
     status) common+=(-Xms64m -Xmn48m -Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData
-      -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining) ;;
+      -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining)
+      # Huge pages spare it page faults. The JVM prints a warning where they are off, and lacks the option on macOS.
+      ! grep -qs '\[madvise]' /sys/kernel/mm/transparent_hugepage/enabled || common+=(-XX:+UseTransparentHugePages) ;;
     # The largest add-on or history takes hundreds of MiB as trees. A heap costs nothing until it is used.
     *) common+=(-Xms8m -Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
   esac
