@@ -13,7 +13,7 @@
   <properties>
     <skipITs>${lane.clusters.skip}</skipITs>
     <!-- Scenarios that verify leaves out; the profile chaos runs them too. -->
-    <faults.groups.excluded>add-ons,arm64,ceph,chaos,image,kubeadm,overload,systemd,upgrade</faults.groups.excluded>
+    <faults.groups.excluded>add-ons,arm64,ceph,chaos,image,kubeadm,overload,package,systemd,upgrade</faults.groups.excluded>
   </properties>
   <dependencies>
     <!-- What `./trireme` runs must be packaged before the tests start it. The install test boots its machines with it. -->

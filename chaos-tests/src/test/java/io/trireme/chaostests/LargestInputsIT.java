@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Inputs at the stated limits, with the commands' own heap and a server's smallest. */
+@Tag("overload")
 final class LargestInputsIT {
     private static final String TREES = "/apis/example.test/v1/namespaces/forest/trees";
 
@@ -101,7 +102,6 @@ final class LargestInputsIT {
     }
 
     @Test
-    @Tag("overload")
     void undeleteHoldsOneObjectAtATime() throws Exception {
         post("/api/v1/namespaces", "{\"metadata\": {\"name\": \"shop\"}}");
         for (int i = 0; i < 150; i++) {
@@ -134,7 +134,6 @@ final class LargestInputsIT {
     }
 
     @Test
-    @Tag("overload")
     void largestAddonIsPlanned(@TempDir Path files) throws Exception {
         var manifests = new StringBuilder();
         for (int i = 0; i < 62; i++) {

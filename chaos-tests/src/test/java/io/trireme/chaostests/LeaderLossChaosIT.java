@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.chaos.history.Workload;
+import io.trireme.chaostests.cluster.Alone;
 import io.trireme.chaostests.cluster.ClusterState;
 import io.trireme.chaostests.cluster.Kubectl;
 import io.trireme.chaostests.cluster.Manifests;
@@ -13,6 +14,7 @@ import io.trireme.chaostests.cluster.Rollout;
 import io.trireme.chaostests.cluster.RunningCluster;
 import io.trireme.chaostests.cluster.SharedCluster;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -26,23 +28,37 @@ import java.util.function.Function;
  * clients work and {@code kubectl rollout status} follows a rollout.
  */
 @ExtendWith(SharedCluster.class)
+@Alone
 final class LeaderLossChaosIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final Duration ROLLOUT_LIMIT = Duration.ofMinutes(2);
     private static final int REPLICAS = 4;
     private static final int WRITES_MIN = 100;
     private static final String CONTROLLERS = "controller-manager";
 
     @Test
-    void nothingIsLostAndRolloutsFinishWhenTheRaftLeaderIsKilled(RunningCluster cluster)
-            throws Exception {
+    void nothingIsLostAndRolloutsFinishWhenTheLeaderOfRaftAndControllersIsKilled(
+            RunningCluster cluster) throws Exception {
+        moveRaftLeader(cluster, whole(cluster).holder(CONTROLLERS).orElseThrow());
         killDuringRollout(cluster, "raft", ClusterState::raftLeader);
     }
 
     @Test
+    @Tag("chaos")
     void nothingIsLostAndRolloutsFinishWhenTheControllersLeaderIsKilled(RunningCluster cluster)
             throws Exception {
+        String holder = whole(cluster).holder(CONTROLLERS).orElseThrow();
+        moveRaftLeader(
+                cluster,
+                cluster.servers().stream()
+                        .filter(one -> !one.equals(holder))
+                        .findAny()
+                        .orElseThrow());
         killDuringRollout(cluster, CONTROLLERS, state -> state.holder(CONTROLLERS));
+    }
+
+    private static void moveRaftLeader(RunningCluster cluster, String server) throws Exception {
+        cluster.trireme("store move-leader", server, "--timeout=1m").requireSuccess();
     }
 
     private static void killDuringRollout(

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.chaos.history.Workload;
 import io.trireme.chaostests.LostServers.Loss;
+import io.trireme.chaostests.cluster.Alone;
 import io.trireme.chaostests.cluster.ClusterState;
 import io.trireme.chaostests.cluster.Manifests;
 import io.trireme.chaostests.cluster.RunningCluster;
@@ -25,8 +26,9 @@ import java.util.List;
  * all that was ever acknowledged, as soon as the others are back.
  */
 @ExtendWith(SharedCluster.class)
+@Alone
 final class QuorumLossChaosIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
 
     /** Of each counter, before the loss and again after it, so that there is something to lose. */
     private static final int WRITES_MIN = 30;

@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * @param limit for {@code run}; a program that takes longer is killed and fails the test
  */
 public record Kubectl(SortedMap<String, String> environment, String namespace, Duration limit) {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Duration.ofMinutes(3);
 
     public static Kubectl of(Path kubeconfig, Path home) {
         return new Kubectl(

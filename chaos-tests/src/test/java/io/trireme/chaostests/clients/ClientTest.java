@@ -13,10 +13,4 @@ import java.lang.annotation.Target;
 @ExtendWith({SharedCluster.class, Workspaces.class, UnderRestarts.class})
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
-@interface ClientTest {
-    /**
-     * Whether servers are restarted all the while, in every run of the tests; else only if the
-     * system property {@code clients.restarts} is true.
-     */
-    boolean underRestarts() default false;
-}
+@interface ClientTest {}

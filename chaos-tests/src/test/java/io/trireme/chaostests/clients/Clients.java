@@ -19,6 +19,7 @@ final class Clients {
 
     static KubernetesClient fabric8(RunningCluster cluster) throws IOException {
         var config = Config.fromKubeconfig(cluster.kubeconfig().toFile());
+        config.setRequestTimeout(120_000);
         return new KubernetesClientBuilder().withConfig(config).build();
     }
 

@@ -3,9 +3,9 @@ package io.trireme.chaostests.clients;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.chaostests.cluster.ConcurrentTest;
 import io.trireme.chaostests.cluster.RunningCluster;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /** The store's etcd API: what {@code store env} prints is all that etcdctl needs. */
@@ -19,7 +19,7 @@ class EtcdctlIT {
         this.shop = shop;
     }
 
-    @Test
+    @ConcurrentTest
     @DisabledIfSystemProperty(
             named = "clients.restarts",
             matches = "true",
@@ -42,7 +42,7 @@ class EtcdctlIT {
         }
     }
 
-    @Test
+    @ConcurrentTest
     void whatKubectlWritesIsThereAtItsResourceVersion() throws Exception {
         shop.succeed("create", "configmap", "seen", "--from-literal=k=v");
         String version =

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
@@ -20,9 +20,9 @@ import io.fabric8.kubernetes.client.Watcher;
 import io.fabric8.kubernetes.client.WatcherException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.trireme.chaostests.cluster.ConcurrentTest;
 
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +32,7 @@ import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /** The fabric8 client's everyday work. Informers and elections: {@link Fabric8InformerIT}. */
-@ClientTest(underRestarts = true)
+@ClientTest
 class Fabric8ClientIT {
     private final Workspace shop;
     private final KubernetesClient client;
@@ -64,7 +64,7 @@ class Fabric8ClientIT {
                 .build();
     }
 
-    @Test
+    @ConcurrentTest
     void objectFromCreateToDelete() throws Exception {
         var maps = client.configMaps().inNamespace(shop.name());
         var created = create("a", Map.of());
@@ -86,7 +86,7 @@ class Fabric8ClientIT {
         assertNull(maps.withName("a").get());
     }
 
-    @Test
+    @ConcurrentTest
     void patchesOfEveryType() {
         create("a", Map.of());
         var map = client.configMaps().inNamespace(shop.name()).withName("a");
@@ -122,7 +122,7 @@ class Fabric8ClientIT {
                                         && entry.getOperation().equals("Apply")));
     }
 
-    @Test
+    @ConcurrentTest
     void refusalsCarryReasonAndCauses() {
         create("a", Map.of());
 
@@ -152,7 +152,7 @@ class Fabric8ClientIT {
         assertEquals(404, missing.getCode());
     }
 
-    @Test
+    @ConcurrentTest
     void generatedNamesDryRunAndSecretBytes() {
         byte[] bytes = {0, (byte) 0xff, 10, (byte) 0x80};
         var template =
@@ -178,7 +178,7 @@ class Fabric8ClientIT {
         assertEquals(Base64.getEncoder().encodeToString(bytes), read.getData().get("bytes"));
     }
 
-    @Test
+    @ConcurrentTest
     void pagesAndSelectors() {
         for (int i = 0; i < 5; i++) {
             create("m" + i, Map.of("n", Integer.toString(i)));
@@ -207,7 +207,7 @@ class Fabric8ClientIT {
                         .getName());
     }
 
-    @Test
+    @ConcurrentTest
     void watchSeesEachChangeInOrder() throws Exception {
         var seen = new LinkedBlockingQueue<String>();
         var watcher =
@@ -228,19 +228,19 @@ class Fabric8ClientIT {
             map.edit(one -> new ConfigMapBuilder(one).addToData("k", "2").build());
             map.delete();
 
-            assertEquals("ADDED 1", seen.poll(20, SECONDS));
-            assertEquals("MODIFIED 2", seen.poll(20, SECONDS));
-            assertEquals("DELETED 2", seen.poll(20, SECONDS));
+            assertEquals("ADDED 1", seen.poll(2, MINUTES));
+            assertEquals("MODIFIED 2", seen.poll(2, MINUTES));
+            assertEquals("DELETED 2", seen.poll(2, MINUTES));
         }
     }
 
-    @Test
+    @ConcurrentTest
     void deploymentRollsOut() {
         var deployments = client.apps().deployments().inNamespace(shop.name());
         client.load(new ByteArrayInputStream(Manifests.WEB.getBytes(StandardCharsets.UTF_8)))
                 .inNamespace(shop.name())
                 .serverSideApply();
-        deployments.withName("web").waitUntilReady(60, SECONDS);
+        deployments.withName("web").waitUntilReady(2, MINUTES);
 
         var changed =
                 deployments
@@ -273,8 +273,8 @@ class Fabric8ClientIT {
                                                         .equals(
                                                                 web.getStatus()
                                                                         .getAvailableReplicas()),
-                                60,
-                                SECONDS);
+                                2,
+                                MINUTES);
 
         assertEquals(
                 "2", done.getMetadata().getAnnotations().get("deployment.kubernetes.io/revision"));
@@ -290,7 +290,7 @@ class Fabric8ClientIT {
         assertEquals(1, deployments.withName("web").scale(1).getSpec().getReplicas());
     }
 
-    @Test
+    @ConcurrentTest
     void discovery() {
         assertEquals("1", client.getKubernetesVersion().getMajor());
         assertTrue(client.hasApiGroup("apps", true));

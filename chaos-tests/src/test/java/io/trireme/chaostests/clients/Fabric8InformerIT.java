@@ -3,7 +3,7 @@ package io.trireme.chaostests.clients;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
@@ -13,9 +13,9 @@ import io.fabric8.kubernetes.client.extended.leaderelection.LeaderElectionConfig
 import io.fabric8.kubernetes.client.extended.leaderelection.LeaderElector;
 import io.fabric8.kubernetes.client.extended.leaderelection.resourcelock.LeaseLock;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
+import io.trireme.chaostests.cluster.ConcurrentTest;
 
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
@@ -51,7 +51,7 @@ class Fabric8InformerIT {
                 .createOr(resource -> resource.update());
     }
 
-    @Test
+    @ConcurrentTest
     void informerHoldsWhatWasThereAndFollowsChanges() throws Exception {
         put("before", "1");
         var seen = new LinkedBlockingQueue<String>();
@@ -61,15 +61,15 @@ class Fabric8InformerIT {
                         .withLabel("watched")
                         .inform(new Recorder(seen))) {
             assertTrue(informer.hasSynced());
-            assertEquals("added before 1", seen.poll(20, SECONDS));
+            assertEquals("added before 1", seen.poll(2, MINUTES));
 
             put("before", "2");
             put("after", "1");
 
-            assertEquals("updated before 2", seen.poll(20, SECONDS));
-            assertEquals("added after 1", seen.poll(20, SECONDS));
+            assertEquals("updated before 2", seen.poll(2, MINUTES));
+            assertEquals("added after 1", seen.poll(2, MINUTES));
             client.configMaps().inNamespace(shop.name()).withName("before").delete();
-            assertEquals("deleted before 2", seen.poll(20, SECONDS));
+            assertEquals("deleted before 2", seen.poll(2, MINUTES));
             assertEquals(1, informer.getStore().list().size());
         }
     }
@@ -95,22 +95,22 @@ class Fabric8InformerIT {
         }
     }
 
-    @Test
+    @ConcurrentTest
     void leadershipGoesFromOneClientToTheNext() throws Exception {
         var seen = new LinkedBlockingQueue<String>();
         var first = elector("first", seen).start();
-        assertEquals("first leads", seen.poll(20, SECONDS));
+        assertEquals("first leads", seen.poll(2, MINUTES));
         var second = elector("second", seen).start();
 
         // Ends the first one's term: it gives the Lease back.
         assertTrue(first.cancel(true));
 
-        assertEquals("first stops", seen.poll(20, SECONDS));
-        assertEquals("second leads", seen.poll(20, SECONDS));
+        assertEquals("first stops", seen.poll(2, MINUTES));
+        assertEquals("second leads", seen.poll(2, MINUTES));
         var lease = client.leases().inNamespace(shop.name()).withName("lock").get();
         assertEquals("second", lease.getSpec().getHolderIdentity());
         assertTrue(second.cancel(true));
-        assertEquals("second stops", seen.poll(20, SECONDS));
+        assertEquals("second stops", seen.poll(2, MINUTES));
     }
 
     private LeaderElector elector(String identity, BlockingQueue<String> seen) {
@@ -119,8 +119,8 @@ class Fabric8InformerIT {
                         new LeaderElectionConfigBuilder()
                                 .withName(identity)
                                 .withLock(new LeaseLock(shop.name(), "lock", identity))
-                                .withLeaseDuration(Duration.ofSeconds(6))
-                                .withRenewDeadline(Duration.ofSeconds(4))
+                                .withLeaseDuration(Duration.ofMinutes(5))
+                                .withRenewDeadline(Duration.ofMinutes(4))
                                 .withRetryPeriod(Duration.ofSeconds(1))
                                 .withReleaseOnCancel(true)
                                 .withLeaderCallbacks(

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -17,9 +17,9 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.dsl.RollableScalableResource;
+import io.trireme.chaostests.cluster.ConcurrentTest;
 
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 
 import java.io.ByteArrayInputStream;
 import java.util.List;
@@ -40,7 +40,7 @@ class Fabric8WorkloadIT {
         client.close();
     }
 
-    @Test
+    @ConcurrentTest
     void manifestRunsRollsBackAndGoesWithItsNamespace() {
         String own = shop.name() + "-own";
         var manifest = Manifests.SHOP.replace("NAMESPACE", own).getBytes(UTF_8);
@@ -68,7 +68,7 @@ class Fabric8WorkloadIT {
         awaitRevision(web, "3");
         assertEquals(List.of("nginx:1.27"), images(own));
 
-        client.namespaces().withName(own).withTimeout(60, SECONDS).delete();
+        client.namespaces().withName(own).withTimeout(2, MINUTES).delete();
         assertNull(client.namespaces().withName(own).get());
         assertTrue(client.pods().inNamespace(own).list().getItems().isEmpty());
     }
@@ -88,7 +88,7 @@ class Fabric8WorkloadIT {
     }
 
     private static void awaitRevision(RollableScalableResource<Deployment> web, String revision) {
-        web.waitUntilCondition(one -> rolledOut(one, revision), 60, SECONDS);
+        web.waitUntilCondition(one -> rolledOut(one, revision), 2, MINUTES);
     }
 
     private static boolean rolledOut(Deployment web, String revision) {
@@ -122,7 +122,7 @@ class Fabric8WorkloadIT {
         return pod.getSpec().getContainers().getFirst().getImage();
     }
 
-    @Test
+    @ConcurrentTest
     void accessReviewsTellWhatOneMay() throws Exception {
         var config = Config.fromKubeconfig(shop.cluster().kubeconfig().toFile());
         config.setImpersonateUsername("jane");

@@ -3,7 +3,7 @@ package io.trireme.chaostests.clients;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.Test;
+import io.trireme.chaostests.cluster.ConcurrentTest;
 
 /** Who may do what: auth can-i, roles and bindings made by kubectl's typed commands. */
 @ClientTest
@@ -16,7 +16,7 @@ class KubectlAccessIT {
         this.shop = shop;
     }
 
-    @Test
+    @ConcurrentTest
     void roleAndBindingDecideWhatAUserMay() throws Exception {
         refusesJane("get", "pods");
         shop.prints(
@@ -67,7 +67,7 @@ class KubectlAccessIT {
         assertEquals(1, answer.exit(), answer::describe);
     }
 
-    @Test
+    @ConcurrentTest
     void administratorMayEverything() throws Exception {
         shop.prints("yes", "auth", "can-i", "*", "*", "--all-namespaces");
         shop.prints("yes", "auth", "can-i", "get", "/metrics");
@@ -75,7 +75,7 @@ class KubectlAccessIT {
         assertTrue(whoami.contains("system:masters"), () -> whoami);
     }
 
-    @Test
+    @ConcurrentTest
     void nobodyGivesByARoleWhatHeDoesNotHave() throws Exception {
         shop.succeed(
                 "create",

@@ -32,7 +32,7 @@ class KubectlApplyIT {
         assertTrue(
                 first.err().contains("is missing the kubectl.kubernetes.io/last-applied"),
                 first::describe);
-        String status = shop.succeed("rollout", "status", "deployment/web", "--timeout=60s");
+        String status = shop.succeed("rollout", "status", "deployment/web", "--timeout=2m");
         assertTrue(status.endsWith("deployment \"web\" successfully rolled out"), () -> status);
         shop.prints(
                 "namespace/"
@@ -48,7 +48,7 @@ class KubectlApplyIT {
     @ConcurrentTest
     void getAllShowsTheWholeWorkload() throws Exception {
         shop.succeed("apply", "-f", shop.file("shop.yaml", Manifests.SHOP));
-        shop.succeed("rollout", "status", "deployment/web", "--timeout=60s");
+        shop.succeed("rollout", "status", "deployment/web", "--timeout=2m");
 
         String all = shop.succeed("get", "all", "-o", "wide");
 

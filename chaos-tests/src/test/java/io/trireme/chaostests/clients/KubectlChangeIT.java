@@ -53,7 +53,7 @@ class KubectlChangeIT {
                 "{\"spec\":{\"minReadySeconds\":1}}");
 
         // Until its controller is done the object changes between kubectl's look and its patch.
-        shop.succeed("rollout", "status", "deployment/web", "--timeout=60s");
+        shop.succeed("rollout", "status", "deployment/web", "--timeout=2m");
         shop.awaits(
                 "NewReplicaSetAvailable 3 0",
                 "get",
@@ -179,7 +179,7 @@ class KubectlChangeIT {
     @ConcurrentTest
     void scaleAndItsPrecondition() throws Exception {
         shop.prints("deployment.apps/web scaled", "scale", "deploy", "web", "--replicas=4");
-        shop.succeed("rollout", "status", "deploy/web", "--timeout=60s");
+        shop.succeed("rollout", "status", "deploy/web", "--timeout=2m");
         shop.prints(
                 "4 4",
                 "get",

@@ -3,10 +3,10 @@ package io.trireme.chaostests.clients;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.Test;
+import io.trireme.chaostests.cluster.ConcurrentTest;
 
 /** kubectl's typed create commands, which send protobuf, and what makes its own namespace. */
-@ClientTest(underRestarts = true)
+@ClientTest
 class KubectlCreateIT {
     private final Workspace shop;
 
@@ -14,7 +14,7 @@ class KubectlCreateIT {
         this.shop = shop;
     }
 
-    @Test
+    @ConcurrentTest
     void namespace() throws Exception {
         String own = shop.name() + "-own";
         shop.prints("namespace/" + own + " created", "create", "namespace", own);
@@ -27,7 +27,7 @@ class KubectlCreateIT {
         shop.prints("namespace \"" + own + "\" deleted", "delete", "namespace", own);
     }
 
-    @Test
+    @ConcurrentTest
     void manifestMakesItsNamespaceAndAllInIt() throws Exception {
         String own = shop.name() + "-own";
         String file = shop.file("shop.yaml", Manifests.SHOP.replace("NAMESPACE", own));
@@ -49,12 +49,12 @@ class KubectlCreateIT {
 
         var rolledOut =
                 shop.kubectl()
-                        .run("rollout", "status", "deployment/web", "-n", own, "--timeout=60s");
+                        .run("rollout", "status", "deployment/web", "-n", own, "--timeout=2m");
         assertEquals(0, rolledOut.exit(), rolledOut::describe);
         shop.prints("namespace \"" + own + "\" deleted", "delete", "namespace", own);
     }
 
-    @Test
+    @ConcurrentTest
     void everyTypedCommand() throws Exception {
         shop.prints(
                 "deployment.apps/web created",
@@ -76,7 +76,7 @@ class KubectlCreateIT {
         shop.prints("service/db created", "create", "service", "clusterip", "db", "--tcp=5432");
         shop.prints("service/web exposed", "expose", "deployment", "web");
 
-        String status = shop.succeed("rollout", "status", "deploy/web", "--timeout=60s");
+        String status = shop.succeed("rollout", "status", "deploy/web", "--timeout=2m");
         assertTrue(status.endsWith("deployment \"web\" successfully rolled out"), () -> status);
         shop.prints(
                 "s3cret",

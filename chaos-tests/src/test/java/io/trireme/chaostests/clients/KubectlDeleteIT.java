@@ -17,7 +17,7 @@ class KubectlDeleteIT {
     void byFileTakesEveryObjectOfIt() throws Exception {
         String file = shop.file("shop.yaml", Manifests.SHOP.replaceFirst("(?s)^.*?---\n", ""));
         shop.succeed("apply", "-f", file);
-        shop.succeed("rollout", "status", "deployment/web", "--timeout=60s");
+        shop.succeed("rollout", "status", "deployment/web", "--timeout=2m");
 
         shop.prints(
                 """
@@ -32,7 +32,7 @@ class KubectlDeleteIT {
                 file);
 
         // What the Deployment owned goes after it.
-        shop.succeed("wait", "--for=delete", "replicaset,pod", "-l", "app=web", "--timeout=30s");
+        shop.succeed("wait", "--for=delete", "replicaset,pod", "-l", "app=web", "--timeout=2m");
         shop.prints("", "get", "replicasets,pods", "-o", "name");
     }
 
@@ -72,7 +72,7 @@ class KubectlDeleteIT {
                         "pods.yaml",
                         pod("slow", 2) + "---\n" + pod("quick", 300) + "---\n" + pod("stuck", 300));
         shop.succeed("apply", "-f", file);
-        shop.succeed("wait", "--for=condition=Ready", "pod", "--all", "--timeout=30s");
+        shop.succeed("wait", "--for=condition=Ready", "pod", "--all", "--timeout=2m");
 
         shop.prints("pod \"slow\" deleted", "delete", "pod", "slow");
         shop.prints("pod \"quick\" deleted", "delete", "pod", "quick", "--now");
@@ -98,7 +98,7 @@ class KubectlDeleteIT {
     @ConcurrentTest
     void orphansStayWhenTheirOwnerGoes() throws Exception {
         shop.succeed("apply", "-f", shop.file("web.yaml", Manifests.WEB));
-        shop.succeed("rollout", "status", "deployment/web", "--timeout=60s");
+        shop.succeed("rollout", "status", "deployment/web", "--timeout=2m");
 
         shop.prints(
                 "deployment.apps \"web\" deleted",
@@ -113,7 +113,7 @@ class KubectlDeleteIT {
                 "replicaset",
                 "-l",
                 "app=web",
-                "--timeout=30s");
+                "--timeout=2m");
         shop.prints(
                 "",
                 "get",
@@ -127,7 +127,7 @@ class KubectlDeleteIT {
     @ConcurrentTest
     void namespaceGoesWithAllThatIsInIt() throws Exception {
         shop.succeed("apply", "-f", shop.file("shop.yaml", Manifests.SHOP));
-        shop.succeed("rollout", "status", "deployment/web", "--timeout=60s");
+        shop.succeed("rollout", "status", "deployment/web", "--timeout=2m");
 
         // kubectl waits until the namespace is gone, so all in it is.
         shop.prints(

@@ -25,16 +25,16 @@ class KubectlNodeIT {
     @Test
     void drainMovesPodsAway() throws Exception {
         shop.succeed("apply", "-f", shop.file("shop.yaml", Manifests.SHOP));
-        shop.succeed("rollout", "status", "deployment/web", "--timeout=60s");
+        shop.succeed("rollout", "status", "deployment/web", "--timeout=2m");
 
         shop.prints("node/" + NODE + " cordoned", "cordon", NODE);
         shop.prints("node/" + NODE + " already cordoned", "cordon", NODE);
-        String drained = shop.succeed("drain", NODE, "--timeout=60s", "--force");
+        String drained = shop.succeed("drain", NODE, "--timeout=2m", "--force");
 
         assertTrue(drained.endsWith("node/" + NODE + " drained"), () -> drained);
         String node = shop.succeed("get", "node", NODE, "--no-headers");
         assertTrue(node.startsWith(NODE + " Ready,SchedulingDisabled "), () -> node);
-        shop.succeed("rollout", "status", "deployment/web", "--timeout=60s");
+        shop.succeed("rollout", "status", "deployment/web", "--timeout=2m");
         shop.prints("", "get", "pods", "--field-selector=spec.nodeName=" + NODE, "-o", "name");
         shop.prints("node/" + NODE + " uncordoned", "uncordon", NODE);
     }
@@ -59,7 +59,7 @@ class KubectlNodeIT {
     @Test
     void logsAndExecSayWhyThereAreNone() throws Exception {
         shop.succeed("apply", "-f", shop.file("web.yaml", Manifests.WEB));
-        shop.succeed("rollout", "status", "deployment/web", "--timeout=60s");
+        shop.succeed("rollout", "status", "deployment/web", "--timeout=2m");
         String pod = shop.succeed("get", "pods", "-o", "jsonpath={.items[0].metadata.name}");
 
         for (var command :

@@ -15,7 +15,7 @@ import java.util.List;
 /** Everything that only looks: get in its forms, describe, explain, discovery, raw paths. */
 @ClientTest
 class KubectlReadIT {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private final Workspace shop;
 
@@ -183,7 +183,7 @@ class KubectlReadIT {
     @ConcurrentTest
     void describeTellsOfEveryKindInUse() throws Exception {
         shop.succeed("apply", "-f", shop.file("shop.yaml", Manifests.SHOP));
-        shop.succeed("rollout", "status", "deployment/web", "--timeout=60s");
+        shop.succeed("rollout", "status", "deployment/web", "--timeout=2m");
 
         describes(
                 "namespace", shop.name(), "Labels: kubernetes.io/metadata.name=", "Status: Active");
@@ -309,7 +309,7 @@ class KubectlReadIT {
     @ConcurrentTest
     void eventsTellWhatHappened() throws Exception {
         shop.succeed("apply", "-f", shop.file("web.yaml", Manifests.WEB));
-        shop.succeed("rollout", "status", "deployment/web", "--timeout=60s");
+        shop.succeed("rollout", "status", "deployment/web", "--timeout=2m");
 
         // Events are written in the background.
         await().atMost(Duration.ofMinutes(1)).untilAsserted(this::assertEventsOfTheRollout);

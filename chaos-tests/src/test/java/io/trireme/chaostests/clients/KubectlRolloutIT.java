@@ -4,8 +4,9 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.chaostests.cluster.ConcurrentTest;
+
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 
@@ -27,11 +28,11 @@ class KubectlRolloutIT {
     }
 
     private void rolledOut() throws Exception {
-        String status = shop.succeed("rollout", "status", "deploy/web", "--timeout=60s");
+        String status = shop.succeed("rollout", "status", "deploy/web", "--timeout=2m");
         assertTrue(status.endsWith("deployment \"web\" successfully rolled out"), () -> status);
     }
 
-    @Test
+    @ConcurrentTest
     void historyAndUndo() throws Exception {
         shop.succeed("set", "image", "deploy/web", "web=nginx:2");
         rolledOut();
@@ -77,20 +78,20 @@ class KubectlRolloutIT {
                 "--to-revision=99");
     }
 
-    @Test
+    @ConcurrentTest
     void restartReplacesEveryPod() throws Exception {
         String before = shop.succeed("get", "pods", "-o", "name");
 
         shop.prints("deployment.apps/web restarted", "rollout", "restart", "deploy/web");
         rolledOut();
         for (String pod : before.lines().toList()) {
-            shop.succeed("wait", "--for=delete", pod, "--timeout=30s");
+            shop.succeed("wait", "--for=delete", pod, "--timeout=2m");
         }
 
         assertEquals(2, shop.succeed("get", "pods", "-o", "name").lines().count());
     }
 
-    @Test
+    @ConcurrentTest
     void pausedRolloutWaitsForResume() throws Exception {
         shop.prints("deployment.apps/web paused", "rollout", "pause", "deploy/web");
         shop.refuses(
@@ -126,20 +127,20 @@ class KubectlRolloutIT {
         assertEquals("error: timed out waiting for the condition\n", waiting.err());
     }
 
-    @Test
+    @ConcurrentTest
     void waitForConditionsAndValues() throws Exception {
         shop.prints(
                 "deployment.apps/web condition met",
                 "wait",
                 "--for=condition=Available",
                 "deploy/web",
-                "--timeout=30s");
+                "--timeout=2m");
         shop.prints(
                 "deployment.apps/web condition met",
                 "wait",
                 "--for=jsonpath={.status.readyReplicas}=2",
                 "deploy/web",
-                "--timeout=30s");
+                "--timeout=2m");
         shop.refuses(
                 "error: timed out waiting for the condition on deployments/web",
                 "wait",

@@ -21,14 +21,13 @@ import io.kubernetes.client.openapi.models.V1Secret;
 import io.kubernetes.client.util.PatchUtils;
 import io.kubernetes.client.util.Yaml;
 import io.kubernetes.client.util.wait.Wait;
-
-import org.junit.jupiter.api.Test;
+import io.trireme.chaostests.cluster.ConcurrentTest;
 
 import java.time.Duration;
 import java.util.Map;
 
 /** The official Java client's everyday work. Watches and informers: {@link OfficialInformerIT}. */
-@ClientTest(underRestarts = true)
+@ClientTest
 class OfficialClientIT {
     private final String namespace;
     private final ApiClient client;
@@ -52,7 +51,7 @@ class OfficialClientIT {
         return core.createNamespacedConfigMap(namespace, configMap(name, labels)).execute();
     }
 
-    @Test
+    @ConcurrentTest
     void objectFromCreateToDelete() throws Exception {
         var created = create("a", Map.of());
         var changed = core.readNamespacedConfigMap("a", namespace).execute().putDataItem("k", "2");
@@ -83,7 +82,7 @@ class OfficialClientIT {
                 .getAsString();
     }
 
-    @Test
+    @ConcurrentTest
     void refusedObjectNamesEachField() {
         var invalid =
                 assertThrows(
@@ -96,7 +95,7 @@ class OfficialClientIT {
         assertEquals("metadata.labels", causes.get(1).getAsJsonObject().get("field").getAsString());
     }
 
-    @Test
+    @ConcurrentTest
     void patchesOfEveryType() throws Exception {
         create("a", Map.of());
 
@@ -129,7 +128,7 @@ class OfficialClientIT {
                 client);
     }
 
-    @Test
+    @ConcurrentTest
     void generatedNamesDryRunAndSecretBytes() throws Exception {
         byte[] bytes = {0, (byte) 0xff, 10, (byte) 0x80};
         var template =
@@ -147,7 +146,7 @@ class OfficialClientIT {
         assertArrayEquals(bytes, read.getData().get("bytes"));
     }
 
-    @Test
+    @ConcurrentTest
     void pagesAndSelectors() throws Exception {
         for (int i = 0; i < 5; i++) {
             create("m" + i, Map.of("n", Integer.toString(i)));
@@ -166,7 +165,7 @@ class OfficialClientIT {
         assertEquals("m4", one.getItems().getFirst().getMetadata().getName());
     }
 
-    @Test
+    @ConcurrentTest
     void deploymentRollsOutAndScales() throws Exception {
         var web = Yaml.loadAs(Manifests.WEB, V1Deployment.class);
         apps.createNamespacedDeployment(namespace, web).execute();
@@ -179,7 +178,7 @@ class OfficialClientIT {
         assertEquals(2, generation, "only the change of the image makes a generation");
         awaitAvailable(2, generation);
 
-        assertTrue(Wait.poll(Duration.ofMillis(200), Duration.ofSeconds(60), () -> scaledTo(3)));
+        assertTrue(Wait.poll(Duration.ofMillis(200), Duration.ofMinutes(2), () -> scaledTo(3)));
         awaitAvailable(3, generation + 1);
         var sets = apps.listNamespacedReplicaSet(namespace).labelSelector("app=web").execute();
         assertEquals(2, sets.getItems().size());
@@ -204,7 +203,7 @@ class OfficialClientIT {
         boolean available =
                 Wait.poll(
                         Duration.ofMillis(200),
-                        Duration.ofSeconds(60),
+                        Duration.ofMinutes(2),
                         () -> isAvailable(replicas, generation));
         assertTrue(available, replicas + " replicas of generation " + generation);
     }
@@ -223,7 +222,7 @@ class OfficialClientIT {
         }
     }
 
-    @Test
+    @ConcurrentTest
     void discovery() throws Exception {
         assertEquals("36", new VersionApi(client).getCode().execute().getMinor());
         assertTrue(

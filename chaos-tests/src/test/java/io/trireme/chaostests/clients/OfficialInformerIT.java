@@ -2,7 +2,7 @@ package io.trireme.chaostests.clients;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
 
 import com.google.gson.reflect.TypeToken;
 
@@ -15,8 +15,7 @@ import io.kubernetes.client.openapi.models.V1ConfigMapList;
 import io.kubernetes.client.openapi.models.V1ObjectMeta;
 import io.kubernetes.client.util.CallGeneratorParams;
 import io.kubernetes.client.util.Watch;
-
-import org.junit.jupiter.api.Test;
+import io.trireme.chaostests.cluster.ConcurrentTest;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +45,7 @@ class OfficialInformerIT {
     }
 
     /** A watch from an older revision tells all that has happened since, once and in order. */
-    @Test
+    @ConcurrentTest
     void watchResumesFromARevision() throws Exception {
         var first = create("first");
         create("second");
@@ -57,7 +56,7 @@ class OfficialInformerIT {
                 core.listNamespacedConfigMap(namespace)
                         .labelSelector("w")
                         .resourceVersion(first.getMetadata().getResourceVersion())
-                        .timeoutSeconds(30)
+                        .timeoutSeconds(120)
                         .watch(true)
                         .buildCall(null);
 
@@ -75,7 +74,7 @@ class OfficialInformerIT {
                 List.of("ADDED second", "ADDED third", "MODIFIED third", "DELETED second"), seen);
     }
 
-    @Test
+    @ConcurrentTest
     void informerHoldsWhatWasThereAndFollowsChanges() throws Exception {
         create("before");
         var seen = new LinkedBlockingQueue<String>();
@@ -94,15 +93,15 @@ class OfficialInformerIT {
                             V1ConfigMapList.class);
             informer.addEventHandler(new Recorder(seen));
             factory.startAllRegisteredInformers();
-            assertEquals("added before 1", seen.poll(20, SECONDS));
+            assertEquals("added before 1", seen.poll(2, MINUTES));
 
             var after = create("after").putDataItem("k", "2");
             core.replaceNamespacedConfigMap("after", namespace, after).execute();
             core.deleteNamespacedConfigMap("before", namespace).execute();
 
-            assertEquals("added after 1", seen.poll(20, SECONDS));
-            assertEquals("updated after 2", seen.poll(20, SECONDS));
-            assertEquals("deleted before 1", seen.poll(20, SECONDS));
+            assertEquals("added after 1", seen.poll(2, MINUTES));
+            assertEquals("updated after 2", seen.poll(2, MINUTES));
+            assertEquals("deleted before 1", seen.poll(2, MINUTES));
             assertEquals(List.of(namespace + "/after"), informer.getIndexer().listKeys());
         } finally {
             factory.stopAllRegisteredInformers();

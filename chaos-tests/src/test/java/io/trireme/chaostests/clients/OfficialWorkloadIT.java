@@ -20,8 +20,7 @@ import io.kubernetes.client.openapi.models.V1SelfSubjectAccessReviewSpec;
 import io.kubernetes.client.openapi.models.V1Service;
 import io.kubernetes.client.openapi.models.V1ServiceAccount;
 import io.kubernetes.client.util.Yaml;
-
-import org.junit.jupiter.api.Test;
+import io.trireme.chaostests.cluster.ConcurrentTest;
 
 import java.time.Duration;
 import java.util.Objects;
@@ -29,7 +28,7 @@ import java.util.Objects;
 /** A whole workload through the official client, from its manifest to the end of its namespace. */
 @ClientTest
 class OfficialWorkloadIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final String REVISION = "deployment.kubernetes.io/revision";
 
     private final String own;
@@ -44,7 +43,7 @@ class OfficialWorkloadIT {
         apps = new AppsV1Api(client);
     }
 
-    @Test
+    @ConcurrentTest
     void manifestRunsRollsBackAndGoesWithItsNamespace() throws Exception {
         for (Object object : Yaml.loadAll(Manifests.SHOP.replace("NAMESPACE", own))) {
             create(object);
@@ -132,7 +131,7 @@ class OfficialWorkloadIT {
         }
     }
 
-    @Test
+    @ConcurrentTest
     void accessReviewTellsWhatOneMay() throws Exception {
         var attributes =
                 new V1ResourceAttributes().namespace("default").verb("list").resource("pods");

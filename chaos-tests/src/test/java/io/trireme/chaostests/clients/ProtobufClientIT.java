@@ -9,8 +9,7 @@ import io.kubernetes.client.ProtoClient.ObjectOrStatus;
 import io.kubernetes.client.proto.Meta.ObjectMeta;
 import io.kubernetes.client.proto.V1.ConfigMap;
 import io.kubernetes.client.proto.V1.ConfigMapList;
-
-import org.junit.jupiter.api.Test;
+import io.trireme.chaostests.cluster.ConcurrentTest;
 
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +18,7 @@ import java.util.List;
  * The messages of the official client's protobuf classes, which no JSON touches on their way: what
  * controllers in Go speak to the server.
  */
-@ClientTest(underRestarts = true)
+@ClientTest
 class ProtobufClientIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -59,7 +58,7 @@ class ProtobufClientIT {
         return answer.object;
     }
 
-    @Test
+    @ConcurrentTest
     void objectFromCreateToDelete() throws Exception {
         var created = create("a");
         assertEquals(1, created.getMetadata().getLabelsCount());
@@ -84,7 +83,7 @@ class ProtobufClientIT {
     }
 
     /** Every change is told once and in order, however often a server ends the watch. */
-    @Test
+    @ConcurrentTest
     void watchGoesOnFromWhereItWasCut() throws Exception {
         var first = create("first");
         var second = create("second");

@@ -32,7 +32,7 @@ import java.util.concurrent.TimeUnit;
  */
 @ClientTest
 final class StoppedLeaderIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
 
     @Test
     void lateWritesOfALeaderThatStoodStillAreRefused(Workspace workspace) throws Exception {

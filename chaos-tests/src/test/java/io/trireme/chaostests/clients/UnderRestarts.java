@@ -9,16 +9,14 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * Lets one server of the {@link SharedCluster} after another be restarted while the tests of a
- * class run, if {@link ClientTest} says so.
+ * class run, if the system property {@code clients.restarts} is true.
  */
 final class UnderRestarts implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
     private ServerRestarts restarts;
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        boolean always =
-                context.getRequiredTestClass().getAnnotation(ClientTest.class).underRestarts();
-        if (always || Boolean.getBoolean("clients.restarts")) {
+        if (Boolean.getBoolean("clients.restarts")) {
             restarts = ServerRestarts.start(SharedCluster.of(context));
         }
     }

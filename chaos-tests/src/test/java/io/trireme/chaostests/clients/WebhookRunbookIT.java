@@ -15,7 +15,7 @@ import java.util.List;
 /** The commands of the manual's runbook for a failing webhook. */
 @ClientTest
 final class WebhookRunbookIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
 
     /** Its Service does not exist. */
     private static final String WEBHOOK =

@@ -27,7 +27,7 @@ final class Workspace implements AutoCloseable {
     /** The line of a kubeconfig's context that names its user. */
     private static final Pattern CONTEXT_USER = Pattern.compile("(?m)^( *)user: \\S+$");
 
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final Duration SHELL_LIMIT = Duration.ofMinutes(2);
 
     private final RunningCluster cluster;

@@ -19,16 +19,19 @@ import java.util.stream.Stream;
 /**
  * Marks a class that starts its own clusters. Such classes mostly compute, so they run one at a
  * time beside the users of a {@link SharedFixture}, which mostly wait.
+ *
+ * <p>JUnit takes locks in the order of their names. So only the lane's current class competes with
+ * one that runs {@link Alone}.
  */
 @Execution(ExecutionMode.CONCURRENT)
-@ResourceLock(value = "second lane", providers = SecondLane.NightlyTestsRunAlone.class)
+@ResourceLock(value = "lane", providers = SecondLane.NightlyTestsRunAlone.class)
+@ResourceLock(Alone.MACHINE)
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 public @interface SecondLane {
     /** Gives the class the whole machine when one of its nightly tests is selected. */
     final class NightlyTestsRunAlone implements ResourceLocksProvider {
-        private static final Set<String> NIGHTLY =
-                Set.of("add-ons", "chaos", "overload", "systemd", "upgrade");
+        private static final Set<String> NIGHTLY = Set.of("chaos", "package");
 
         @Override
         public Set<Lock> provideForMethod(List<Class<?>> enclosing, Class<?> type, Method test) {

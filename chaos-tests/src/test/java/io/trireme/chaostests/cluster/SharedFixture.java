@@ -19,15 +19,22 @@ public final class SharedFixture {
     public static synchronized <T extends AutoCloseable> T of(
             ExtensionContext context, Class<T> type, Supplier<T> start) {
         var store = context.getRoot().getStore(STORE);
-        AutoCloseable running = store.get(KEY, AutoCloseable.class);
-        if (running != null && !type.isInstance(running)) {
-            store.remove(KEY);
+
+        if (!type.isInstance(store.get(KEY))) {
+            stop(context);
+        }
+        return store.getOrComputeIfAbsent(KEY, _ -> start.get(), type);
+    }
+
+    /** Stops the running fixture, if there is one. */
+    public static synchronized void stop(ExtensionContext context) {
+        AutoCloseable running = context.getRoot().getStore(STORE).remove(KEY, AutoCloseable.class);
+        if (running != null) {
             try {
                 running.close();
             } catch (Exception e) {
-                throw new IllegalStateException("cannot stop the previous shared cluster", e);
+                throw new IllegalStateException("cannot stop the shared cluster", e);
             }
         }
-        return store.getOrComputeIfAbsent(KEY, _ -> start.get(), type);
     }
 }

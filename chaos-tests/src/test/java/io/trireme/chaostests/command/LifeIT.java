@@ -2,7 +2,6 @@ package io.trireme.chaostests.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.trireme.chaostests.cluster.SecondLane;
 import io.trireme.chaostests.upgrade.Release;
 
 import org.junit.jupiter.api.AfterEach;
@@ -25,7 +24,7 @@ import java.util.Map;
  * target/lives}.
  */
 @Tag("root")
-@SecondLane
+@Tag("chaos")
 final class LifeIT {
     private static final Path REPORTS = Path.of("target/lives").toAbsolutePath();
 
@@ -70,7 +69,6 @@ final class LifeIT {
     }
 
     @Test
-    @Tag("chaos")
     void sigintDuringFaultsDeletesTheCluster() throws Exception {
         var life =
                 start(
@@ -84,7 +82,6 @@ final class LifeIT {
     }
 
     @ParameterizedTest
-    @Tag("chaos")
     @EnabledIfSystemProperty(
             named = "life.seed",
             matches = "\\d+",

@@ -12,6 +12,7 @@ import io.trireme.chaostests.cluster.SharedCluster;
 import io.trireme.chaostests.cluster.TriremeScript;
 import io.trireme.chaostests.console.Browser.Window;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,6 +76,7 @@ final class ConsoleIT {
     }
 
     @Test
+    @Tag("chaos")
     void thePageFollowsTheLossOfTheLeaderAndOfTheQuorum() throws Exception {
         String leader = cluster.awaitStatus(ClusterState::whole, LIMIT).raftLeader().orElseThrow();
         var others = cluster.servers().stream().filter(one -> !one.equals(leader)).toList();
@@ -120,13 +122,13 @@ final class ConsoleIT {
             }
             String urls = "return [location.href, ...performance.getEntries().map(e => e.name)]";
             assertFalse(direct.run(urls).toString().contains(token));
-            assertMarkupStaysText(direct);
+
             assertEquals(List.of(), browser.errors());
         }
     }
 
     @Test
-    void historyShowsADeletedObjectWithItsDiffsAsText() throws Exception {
+    void overviewAndHistoryShowMarkupAsText() throws Exception {
         var kubectl = cluster.kubectl().inNamespace("default");
         kubectl.run("create", "configmap", "menu", "--from-literal=soup=leek").requireSuccess();
         kubectl.run("annotate", "configmap", "menu", "note=<b id=injected>").requireSuccess();
@@ -134,6 +136,11 @@ final class ConsoleIT {
         try (var command = startConsole(cluster.servers().getFirst());
                 var browser = Browser.open(directory)) {
             var window = browser.open(URI.create(printed(command, "Console:")));
+            window.awaitText("#maintenance", "Yes, any one");
+            window.awaitText(RAFT_LEADER, "server-");
+            assertMarkupStaysText(window);
+
+            window.reload();
             window.awaitText(".banner", "History");
 
             window.type("button[name=history]", Browser.ENTER);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.chaos.targets.SkewedClock;
+import io.trireme.chaostests.cluster.SharedFixture;
 import io.trireme.chaostests.machines.FsyncDelay;
 import io.trireme.chaostests.machines.Network;
 import io.trireme.chaostests.machines.StoreCluster;
@@ -125,6 +126,7 @@ final class FaultCluster implements BeforeAllCallback, AfterEachCallback, AfterA
 
     @Override
     public void beforeAll(ExtensionContext context) throws IOException, InterruptedException {
+        SharedFixture.stop(context);
         cluster = StoreCluster.prepare(Files.createTempDirectory("trireme-store-"), 3, network);
         try {
             preparation.prepare(this);

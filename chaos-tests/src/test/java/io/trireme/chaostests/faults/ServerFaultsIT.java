@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import com.sun.security.auth.module.UnixSystem;
 
-import io.trireme.chaostests.cluster.SecondLane;
+import io.trireme.chaostests.cluster.Alone;
 import io.trireme.chaostests.machines.StoreCluster;
 
 import org.junit.jupiter.api.AfterEach;
@@ -25,7 +25,7 @@ import java.util.List;
 
 /** One server half fails, is cut off or loses its data; the other two must go on. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@SecondLane
+@Alone
 final class ServerFaultsIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final Duration STALLED = Duration.ofHours(1);

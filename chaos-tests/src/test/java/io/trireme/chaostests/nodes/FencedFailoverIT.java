@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.api.pod.FencedPods;
 import io.trireme.api.pod.PodStates;
 import io.trireme.chaos.history.WriterHistory;
+import io.trireme.chaostests.cluster.Alone;
 import io.trireme.chaostests.cluster.ClusterState;
 import io.trireme.chaostests.cluster.RunningCluster;
 import io.trireme.chaostests.cluster.TriremeScript;
@@ -29,6 +30,7 @@ import java.util.List;
 /** The fenced StatefulSet of {@code deploy/examples/stateful.yaml}, with default settings. */
 @ExtendWith(SharedNodes.class)
 @Tag("root")
+@Alone
 final class FencedFailoverIT {
     private static final String POD = "writer-0";
 

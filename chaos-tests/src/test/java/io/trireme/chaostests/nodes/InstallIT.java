@@ -20,7 +20,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
@@ -188,7 +187,7 @@ final class InstallIT {
                 kubectl wait --for=condition=Ready pod/web --timeout=120s\
                 """);
         String address = succeed(FIRST, "kubectl get service web -o jsonpath={.spec.clusterIP}");
-        await().atMost(Duration.ofSeconds(60))
+        await().atMost(TestNamespace.LIMIT)
                 .untilAsserted(() ->
                         assertEquals(
                                 "hello",
@@ -197,7 +196,7 @@ final class InstallIT {
                                         "timeout 5 busybox wget -qO- http://" + address)));
         assertEquals("started", succeed(FIRST, "kubectl logs web"));
         assertEquals("web", succeed("node-2", "kubectl exec web -- hostname"));
-        await().atMost(Duration.ofSeconds(60))
+        await().atMost(TestNamespace.LIMIT)
                 .untilAsserted(() ->
                         assertEquals(
                                 3,
@@ -264,6 +263,7 @@ final class InstallIT {
 
     @Test
     @Order(7)
+    @Tag("package")
     void manualsRecoveryFromALostQuorumKeepsPodsSecretsAndCredentials() throws Exception {
         String survivor = "node-2";
         succeed(
@@ -299,6 +299,7 @@ final class InstallIT {
 
     @Test
     @Order(8)
+    @Tag("package")
     void storeAndKeysThatLeaveHasSetAsideBecomeABackupThatRestores() throws Exception {
         new Procedure(
                         machines::type,

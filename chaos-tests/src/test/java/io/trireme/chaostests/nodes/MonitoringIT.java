@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.trireme.chaostests.cluster.ConcurrentTest;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,7 +61,7 @@ class MonitoringIT {
         this.namespace = namespace;
     }
 
-    @Test
+    @ConcurrentTest
     void alertsPassTheirUnitTests() throws Exception {
         Path tests = Prometheus.shipped("prometheus-alerts-test.yaml");
         Programs.HOST.output("promtool", "test", "rules", tests.toString());
@@ -69,7 +70,7 @@ class MonitoringIT {
         }
     }
 
-    @Test
+    @ConcurrentTest
     void busyPodShowsInTopInTheSummaryAndInEveryQuery(@TempDir Path directory) throws Exception {
         namespace.create(BUSY);
         try (var prometheus = Prometheus.start(nodes, directory)) {

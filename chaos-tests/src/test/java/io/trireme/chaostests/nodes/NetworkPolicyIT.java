@@ -5,8 +5,9 @@ import static io.trireme.chaostests.nodes.TestNamespace.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.chaostests.cluster.ConcurrentTest;
+
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 import java.util.List;
@@ -23,7 +24,7 @@ final class NetworkPolicyIT {
         this.namespace = namespace;
     }
 
-    @Test
+    @ConcurrentTest
     void policiesHoldFromAPodsFirstPacketAndFollowLabels() throws Exception {
         namespace.create(
                 """
@@ -86,7 +87,7 @@ final class NetworkPolicyIT {
         await().until(() -> tryService("jailed").equals("open"));
     }
 
-    @Test
+    @ConcurrentTest
     void podWithoutEgressIsBoundToItsAddressAndResolvesOnlyClusterNames() throws Exception {
         namespace.create(
                 """

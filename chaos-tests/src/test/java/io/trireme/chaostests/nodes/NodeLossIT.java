@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.readiness.Readiness;
 import io.trireme.api.names.SuspicionReport;
+import io.trireme.chaostests.cluster.Alone;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,7 @@ import java.util.stream.Collectors;
  */
 @ExtendWith(SharedNodes.class)
 @Tag("root")
+@Alone
 final class NodeLossIT {
     private static final String CLIENT = "node-1";
     private static final String VICTIM = "node-3";

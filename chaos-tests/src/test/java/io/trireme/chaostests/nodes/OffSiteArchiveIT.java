@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trireme.chaostests.cluster.Result;
 import io.trireme.chaostests.cluster.RunningCluster;
-import io.trireme.chaostests.cluster.SecondLane;
 import io.trireme.chaostests.cluster.TriremeScript;
 import io.trireme.chaostests.machines.FileTree;
 
@@ -35,7 +34,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Clusters that lose everything but a bucket on a real S3 server and the recovery key. */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
-@SecondLane
 final class OffSiteArchiveIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String MAPS = "/api/v1/namespaces/default/configmaps";
@@ -49,6 +47,7 @@ final class OffSiteArchiveIT {
 
     @Test
     @Tag("minio")
+    @Tag("add-ons")
     void singleServerComesBackFromTheBucket() throws Exception {
         loseEverythingAndRestore(1, (_, _, _) -> {});
     }

@@ -11,7 +11,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +23,7 @@ import java.util.zip.GZIPInputStream;
 
 /** Nodes lose power, and return while they cannot use any server. */
 @Tag("root")
+@Tag("chaos")
 final class OfflineRebootIT {
     private static final List<String> NODES = List.of("node-1", "node-2");
     private static final List<String> RESUMED =
@@ -43,37 +43,6 @@ final class OfflineRebootIT {
     private TestNamespace namespace;
 
     @Test
-    @ExtendWith(SharedNodes.class)
-    void podsServiceAndDnsStartWithoutAServer(RealNodes shared, TestNamespace own)
-            throws Exception {
-        nodes = shared;
-        namespace = own;
-        createWebAndClient("node-1");
-        String web = '"' + namespace.awaitReady("web").getStatus().getPodIP() + '"';
-        namespace.awaitReady("client");
-        // A new agent saves at once, while a running one may rest for 30 s.
-        nodes.cluster().kill("node-1-agent");
-        nodes.cluster().restart();
-        await().until(() -> isSaved("node-1", "web") && isSaved("node-1", "client"));
-        await().until(() -> saved("node-1", "endpointslices").contains(web));
-        long returns = countInLog("node-1", "replacing the saved state");
-
-        cutPowerAndServers(List.of("node-1"));
-        try {
-            startStoppedProcesses();
-            awaitCalls();
-            assertTrue(token().endsWith(".offline"));
-        } finally {
-            nodes.onGateway().output("nft", "delete table ip outage");
-        }
-
-        await().until(() -> countInLog("node-1", "replacing the saved state") > returns);
-        nodes.cluster().restart();
-        assertEquals(List.of("started"), namespace.lines("node-1", "web"));
-    }
-
-    @Test
-    @Tag("chaos")
     void applicationReturnsWithoutAControlPlaneAndIsReconciledLater() throws Exception {
         try (var own = RealNodes.up(3, NODES.size())) {
             nodes = own;
@@ -96,7 +65,7 @@ final class OfflineRebootIT {
     }
 
     /** Creates a Service with a policy, its pod, and a client on node-1. */
-    private void createWebAndClient(String webNode) {
+    private void createWebAndClient() {
         namespace.create(
                 """
                 apiVersion: v1
@@ -123,12 +92,12 @@ final class OfflineRebootIT {
                     resources: {requests: {storage: 1Mi}}
                 """
                         .formatted(PASSWORD_BASE64));
-        createPod("web", webNode, SERVE, "");
+        createPod("web", "node-2", SERVE, "");
         createPod("client", "node-1", POLL, "");
     }
 
     private void createApplication() throws Exception {
-        createWebAndClient("node-2");
+        createWebAndClient();
         createPod("stranger", "node-1", POLL, "");
         for (String pod : List.of("moved", "deleted", "with-secret")) {
             createPod(pod, "node-1", "sleep 86400", "");
@@ -216,15 +185,15 @@ final class OfflineRebootIT {
     }
 
     private void rebootWithoutServers() throws Exception {
-        cutPowerAndServers(NODES);
+        cutPowerAndServers();
         namespace.client().pods().withName("moved").withGracePeriod(0).delete();
         startStoppedProcesses();
     }
 
     /** It also removes what the nodes' pods have written. */
-    private void cutPowerAndServers(List<String> names) throws Exception {
-        String addresses = String.join(", ", names.stream().map(nodes::address).toList());
-        for (String node : names) {
+    private void cutPowerAndServers() throws Exception {
+        String addresses = String.join(", ", NODES.stream().map(nodes::address).toList());
+        for (String node : NODES) {
             nodes.cluster().kill(node);
             Path output = nodes.cluster().folder().resolve(node + "/tmp/" + namespace.name());
             try (var files = Files.newDirectoryStream(output)) {

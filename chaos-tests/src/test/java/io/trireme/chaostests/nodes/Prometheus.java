@@ -47,7 +47,8 @@ record Prometheus(Programs network, RunningCommand process) implements AutoClose
                 Files.writeString(
                         directory.resolve("prometheus.yaml"),
                         Files.readString(shipped("prometheus.yaml"))
-                                .replace("192.0.2.10:6443", FIRST_SERVER));
+                                .replace("192.0.2.10:6443", FIRST_SERVER)
+                                .replace("_interval: 15s", "_interval: 5s"));
         Programs network = nodes.onGateway();
         return new Prometheus(
                 network,

@@ -9,11 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.chaos.targets.Preload;
 import io.trireme.chaostests.cluster.ClusterState;
+import io.trireme.chaostests.cluster.FixtureOrder;
 import io.trireme.chaostests.cluster.RunningCluster;
 import io.trireme.chaostests.cluster.TriremeScript;
 import io.trireme.chaostests.machines.FsyncDelay;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -29,6 +31,7 @@ import java.util.List;
 /** A client of the example application loses no request, whatever happens around it. */
 @ExtendWith(SharedNodes.class)
 @Tag("root")
+@Order(FixtureOrder.DISTURBS)
 final class ServiceContinuityIT {
     private static final String NODE = "node-1";
 
@@ -50,9 +53,10 @@ final class ServiceContinuityIT {
         namespace.createExample();
     }
 
-    @Test
-    void rollingUpdateLosesNoRequest() throws Exception {
-        update(SteadyLoad.start(namespace, NODE), replicas());
+    private String raftLeader() throws Exception {
+        return cluster.awaitStatus(ClusterState::led, TestNamespace.LIMIT)
+                .raftLeader()
+                .orElseThrow();
     }
 
     private void update(SteadyLoad load, List<String> old) throws Exception {
@@ -69,12 +73,7 @@ final class ServiceContinuityIT {
     @Tag("chaos")
     void killedRaftLeaderLosesNoRequest() throws Exception {
         var load = SteadyLoad.start(namespace, NODE);
-        String leader =
-                cluster.awaitStatus(ClusterState::led, TestNamespace.LIMIT)
-                        .raftLeader()
-                        .orElseThrow();
-
-        cluster.kill(leader);
+        cluster.kill(raftLeader());
         cluster.awaitStatus(ClusterState::led, TestNamespace.LIMIT);
         // The remaining servers and all nodes still follow changes.
         namespace.kubectl("scale", "deployment/web", "--replicas=4");
@@ -115,10 +114,12 @@ final class ServiceContinuityIT {
     }
 
     @Test
-    void killedAgentLosesNoRequestAndTouchesNoPod() throws Exception {
+    void noRequestIsLostToAKilledLeaderAKilledAgentOrARollingUpdate() throws Exception {
         var load = SteadyLoad.start(namespace, NODE);
         var before = nodes.containers(NODE, namespace.name());
 
+        cluster.kill(raftLeader());
+        load.requireNoLoss();
         cluster.kill(NODE + "-agent");
         load.requireNoLoss();
         var status = cluster.trireme("status", "--output=json");
@@ -130,8 +131,9 @@ final class ServiceContinuityIT {
                 namespace.client().pods().withField("spec.nodeName", NODE).list().getItems()) {
             assertEquals("ok", namespace.exec(pod.getMetadata().getName(), "echo", "ok"));
         }
-
         requireUntouched(before, load);
+
+        update(load, replicas());
     }
 
     @Test

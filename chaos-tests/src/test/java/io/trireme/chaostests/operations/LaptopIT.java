@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.chaos.history.Workload;
 import io.trireme.chaostests.cluster.ClusterState;
+import io.trireme.chaostests.cluster.FixtureOrder;
 import io.trireme.chaostests.cluster.Result;
 import io.trireme.chaostests.cluster.RunningCluster;
 import io.trireme.chaostests.cluster.SharedCluster;
@@ -18,6 +19,7 @@ import io.trireme.chaostests.cluster.TriremeScript;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +34,7 @@ import java.util.zip.ZipFile;
 
 /** Administration of the shared cluster from a {@link Laptop}. Each case undoes its changes. */
 @ExtendWith(SharedCluster.class)
+@Order(FixtureOrder.DISTURBS)
 final class LaptopIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.chaostests.cluster.ClusterState;
+import io.trireme.chaostests.cluster.FixtureOrder;
 import io.trireme.chaostests.cluster.Result;
 import io.trireme.chaostests.cluster.RunningCluster;
 import io.trireme.chaostests.cluster.SharedCluster;
@@ -14,6 +15,7 @@ import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +31,7 @@ import javax.net.ssl.SSLContext;
 
 /** Rolling operations on the shared local cluster. Each case leaves the cluster whole and idle. */
 @ExtendWith(SharedCluster.class)
+@Order(FixtureOrder.DISTURBS)
 final class OperationsIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String ROUTE = "/trireme/v1/operations";

@@ -20,7 +20,12 @@ import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
 import io.trireme.common.pem.Pem;
 
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 import tools.jackson.databind.JsonNode;
@@ -34,9 +39,10 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 
-/** Both commands of a CA rotation on one server, with a hollow node and an agent. */
+/** Operations on one server with a hollow node: a CA rotation with an agent, and then upgrades. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SecondLane
-final class CaRotationIT {
+final class SingleServerIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String TOKEN_SECRET =
             """
@@ -46,12 +52,26 @@ final class CaRotationIT {
             metadata: {name: token, annotations: {kubernetes.io/service-account.name: default}}
             """;
 
+    private static RunningCluster cluster;
+
     @TempDir private Path directory;
 
+    @BeforeAll
+    static void start() throws Exception {
+        cluster = RunningCluster.up(1, 1);
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
     @Test
+    @Order(1)
     void oldCredentialsWorkAndAreListedUntilTheFinishAndFailAfterIt() throws Exception {
-        try (var cluster = RunningCluster.up(1, 1);
-                var agent = startAgent(cluster)) {
+        try (var agent = startAgent()) {
             Kubectl admin = cluster.kubectl();
             Kubectl old =
                     Kubectl.of(
@@ -64,12 +84,12 @@ final class CaRotationIT {
             Path certificate = directory.resolve("data/agent/kubelet-client.pem");
             await().atMost(LIMIT).until(() -> Files.exists(certificate) || !agent.alive());
             assertTrue(agent.alive(), () -> agent.lines().toString());
-            assertPrints("no CA rotation awaits", rotate(cluster, "finish"));
+            assertPrints("no CA rotation awaits", rotate("finish"));
 
-            assertPrints("CA rotation: finished", rotate(cluster).requireSuccess());
+            assertPrints("CA rotation: finished", rotate().requireSuccess());
 
             old.run("get", "nodes").requireSuccess();
-            assertEquals(200, status(cluster, token));
+            assertEquals(200, status(token));
             assertPrints("rotate-ca finish", cluster.trireme("certificates status"));
             assertPrints("rotate-ca finish", cluster.trireme("status"));
             assertEquals(2, published(admin).size());
@@ -85,14 +105,14 @@ final class CaRotationIT {
                                     read(certificate).getFirst(),
                                     read(cluster.admin().ca()).subList(0, 1)));
 
-            Result finish = finishWithOnlyAKubeconfig(cluster, token);
+            Result finish = finishWithOnlyAKubeconfig(token);
 
             assertPrints("certificate of kubernetes-admin", finish);
             assertFalse(finish.out().contains("hollow-1"), finish::describe);
             assertPrints("You must be logged in", old.run("get", "nodes"));
-            assertEquals(401, status(cluster, token));
-            assertEquals(401, status(cluster, secretToken));
-            await().atMost(LIMIT).until(() -> status(cluster, secretToken(admin)) == 200);
+            assertEquals(401, status(token));
+            assertEquals(401, status(secretToken));
+            await().atMost(LIMIT).until(() -> status(secretToken(admin)) == 200);
             assertEquals(read(cluster.admin().ca()), published(admin));
             assertEquals(
                     "",
@@ -117,9 +137,46 @@ final class CaRotationIT {
         }
     }
 
-    /** The command does not revoke the credentials with which it runs. */
-    private Result finishWithOnlyAKubeconfig(RunningCluster cluster, String oldToken)
+    /** No quorum is left to record a failure. */
+    @Test
+    @Order(2)
+    void serverGoesBackFromABuildThatDoesNotStartAndKeepsOneThatDoes(@TempDir Path broken)
             throws Exception {
+        Path script = TriremeScript.require().script();
+        Files.writeString(
+                broken.resolve("trireme"),
+                """
+                #!/bin/sh
+                [ "$1" != server ] || { echo "trireme: planted defect"; exit 1; }
+                exec '%s' "$@"
+                """
+                        .formatted(script));
+        assertTrue(broken.resolve("trireme").toFile().setExecutable(true));
+        Path builds = cluster.folder().resolve("builds");
+
+        var undone =
+                cluster.trireme("upgrade apply", "--yes", "--allow-downtime", broken.toString());
+
+        assertEquals(1, undone.exit(), undone::describe);
+        assertTrue(
+                undone.out().matches("(?s).*undone; the cause.*planted defect.*"),
+                undone::describe);
+        try (var left = Files.list(builds)) {
+            assertEquals(List.of(), left.toList());
+        }
+
+        cluster.trireme("upgrade apply", "--yes", "--allow-downtime", script.getParent().toString())
+                .requireSuccess();
+
+        String build = builds.resolve("current").toRealPath().toString();
+        assertTrue(cluster.process("server-1").info().commandLine().orElseThrow().contains(build));
+        cluster.kill("balancer");
+        assertTrue(cluster.trireme("up").requireSuccess().err().contains(build));
+        assertTrue(cluster.process("balancer").info().commandLine().orElseThrow().contains(build));
+    }
+
+    /** The command does not revoke the credentials with which it runs. */
+    private Result finishWithOnlyAKubeconfig(String oldToken) throws Exception {
         Path old = directory.resolve("old");
         Path renewed = directory.resolve("renewed");
         Path account =
@@ -155,7 +212,7 @@ final class CaRotationIT {
     }
 
     /** Without its parts, an agent needs no privileges and still keeps its certificate. */
-    private RunningCommand startAgent(RunningCluster cluster) throws Exception {
+    private RunningCommand startAgent() throws Exception {
         JsonNode token =
                 JsonMapper.shared()
                         .readTree(
@@ -174,7 +231,7 @@ final class CaRotationIT {
                         "--disable=kubelet,network,network-policy,proxy,load-balancer,dns,peer-liveness");
     }
 
-    private static Result rotate(RunningCluster cluster, String... options) throws Exception {
+    private static Result rotate(String... options) throws Exception {
         long start = System.nanoTime();
         Result result = cluster.trireme("certificates rotate-ca --yes", options);
         System.out.printf(
@@ -207,7 +264,7 @@ final class CaRotationIT {
         return kubectl.run("get", object, "-o", "jsonpath=" + path).requireSuccess().out().strip();
     }
 
-    private static int status(RunningCluster cluster, String token) throws Exception {
+    private static int status(String token) throws Exception {
         var tls = TlsContexts.trusting(Files.readAllBytes(cluster.admin().ca()));
         try (var transport =
                 new HttpTransport(HttpTransportConfig.of(List.of(cluster.balancer()), tls))) {
