@@ -9,8 +9,6 @@ import io.trireme.config.pki.Issued;
 import io.trireme.config.pki.SharedSecrets;
 import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.machine.cluster.LocalSettings;
-import io.trireme.store.Bytes;
-import io.trireme.store.Transaction;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -38,8 +36,7 @@ final class RecoveryKeyIT {
     static void backUp() throws IOException {
         LocalSettings.change(
                 LocalCluster.forThisProcess(old, 1), Map.of("max-txn-ops", "64"), List.of());
-        try (var members = LocalMembers.of(old, 1)) {
-            members.open("server-1").commit(Transaction.put(Bytes.utf8("/a"), Bytes.utf8("1")));
+        try (var _ = ReadyServer.open(LocalCluster.forThisProcess(old, 1))) {
             var command = new CommandRun();
             assertEquals(
                     0,

@@ -170,7 +170,7 @@ final class RemoteAdministrationIT {
         await().atMost(LIMIT)
                 .untilAsserted(() ->
                         fails(
-                                1,
+                                78,
                                 "would not form a quorum after this change; nothing was changed",
                                 admin,
                                 "store member remove server-2 --dry-run"));
@@ -182,7 +182,7 @@ final class RemoteAdministrationIT {
         servers.add(open("server-3", "--join=true"));
         String add = "store member add server-3 --peer=" + members.at("/members/2/peer").asString();
         assertTrue(run(admin, add).at("/members/2/learner").asBoolean());
-        fails(1, "nothing was changed", admin, add);
+        fails(78, "nothing was changed", admin, add);
         await().atMost(LIMIT).untilAsserted(() -> run(admin, "store member promote server-3"));
 
         assertEquals(members, run(admin, "store member list"));

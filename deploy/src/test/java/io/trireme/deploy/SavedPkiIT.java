@@ -34,7 +34,7 @@ final class SavedPkiIT {
     @TempDir private Path directory;
 
     @Test
-    void serverStartsAndCommandsReachBothOfItsPorts() throws Exception {
+    void serverStartsAndCommandsReachIt() throws Exception {
         var cluster = LocalCluster.forThisProcess(directory, 1);
         cluster.processes().register("server-1", ProcessHandle.current());
         cluster.processes().register(ClusterProcesses.BALANCER, ProcessHandle.current());

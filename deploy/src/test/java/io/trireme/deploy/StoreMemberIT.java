@@ -1,11 +1,9 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.config.pki.PrivateFolder;
 import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.store.Bytes;
 import io.trireme.store.RangeOutcome;
@@ -21,13 +19,9 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.stream.Stream;
 
-/**
- * {@code store member}, {@code store move-leader} and {@code store recover}, with members in this
- * process.
- */
+/** The failures of {@code store member}, and {@code store recover}. See also {@link SickApiIT}. */
 @Timeout(120)
 final class StoreMemberIT {
     private static final int EXIT_CONFIG = 78;
@@ -53,79 +47,15 @@ final class StoreMemberIT {
     }
 
     @Test
-    void aServerThatLostItsDataIsReplaced() throws IOException {
-        Path cluster = folder.resolve("cluster");
-        String dir = "--dir=" + cluster;
-        try (var members = LocalMembers.of(cluster, 3)) {
-            RatisStore first = members.open("server-1");
-            members.open("server-2");
-            members.open("server-3");
-            first.commit(Transaction.put(KEY, Bytes.utf8("1")));
-            assertRuns("store", "member", "list", dir);
-            assertPrinted("server-3 .* 127\\.0\\.0\\.1:\\d+ .* voter");
-
-            assertRuns("store", "member", dir, "remove", "server-3", "--dry-run");
-            assertPrinted("Voting members: 2, quorum: 2 .previously 3 and 2..");
-            assertPrinted("server-3 would be removed .*");
-            assertEquals(3, first.members().all().size());
-            members.close("server-3");
-            command.assertSaid(
-                    1,
-                    "would not form a quorum after this change; nothing was changed",
-                    "store",
-                    "member",
-                    dir,
-                    "remove",
-                    "server-2",
-                    "--dry-run");
-            command.assertSaid(
-                    1,
-                    "would not form a quorum after this change; nothing was changed",
-                    "store",
-                    "member",
-                    dir,
-                    "remove",
-                    "server-2");
-            assertFalse(
-                    command.out.toString().contains("server-2 was removed"), command.out::toString);
-            PrivateFolder.delete(cluster.resolve("server-3/data"));
-            assertRuns("store", "member", dir, "remove", "server-3");
-            assertEquals(2, first.members().all().size());
-
-            command.assertSaid(
-                    1,
-                    "failed: no server is waiting to join at 127.0.0.1:",
-                    "store",
-                    "member",
-                    dir,
-                    "add",
-                    "server-3");
-            RatisStore fresh = members.open("server-3", "--join=true");
-            assertRuns("store", "member", dir, "add", "server-3", "--dry-run", "-o", "json");
-            assertPrinted(" *\"learner\" : true");
-            assertEquals(2, first.members().all().size());
-            assertRuns("store", "member", dir, "add", "server-3");
-            assertPrinted("server-3 .* https://127\\.0\\.0\\.1:\\d+ .* learner");
-            await().atMost(Duration.ofSeconds(30))
-                    .until(() -> command.run("store", "member", dir, "promote", "server-3") == 0);
-            assertEquals("1", value(fresh));
-            command.assertSaid(
-                    EXIT_CONFIG, "x is not a member", "store", "member", dir, "remove", "x");
-        }
-    }
-
-    @Test
     void aTimeoutIsUnknown() throws IOException {
         Path cluster = folder.resolve("cluster");
         var config = LocalCluster.forThisProcess(cluster, 1).configuration("server-1");
         String file = "--config=" + cluster.resolve("server-1/server.yaml");
-        try (var etcd = new ServerSocket();
-                var api = new ServerSocket()) {
-            etcd.bind(config.etcd().orElseThrow().bind().socketAddress());
+        try (var api = new ServerSocket()) {
             api.bind(config.apiBind().socketAddress());
             command.assertSaid(
                     1,
-                    "the state of the cluster is unknown",
+                    "nothing was changed, see `trireme status`",
                     "store",
                     "member",
                     file,
@@ -138,45 +68,20 @@ final class StoreMemberIT {
         }
         assertEquals(1, command.run("status", file, "--timeout=60s"));
         assertPrinted("server-1 .* no +down .*");
-        command.assertSaid(1, "no server is running", "store", "member", file, "list");
-    }
-
-    @Test
-    void aServerGetsAnotherAddress() throws IOException {
-        Path cluster = folder.resolve("cluster");
-        String dir = "--dir=" + cluster;
-        try (var members = LocalMembers.of(cluster, 3)) {
-            RatisStore first = members.open("server-1");
-            members.open("server-2");
-            members.open("server-3");
-            first.commit(Transaction.put(KEY, Bytes.utf8("1")));
-            members.close("server-3");
-            var before = first.members().all();
-
-            assertRuns(
-                    "store",
-                    "member",
-                    dir,
-                    "update",
-                    "server-3",
-                    "--peer=127.0.0.1:1",
-                    "--dry-run");
-            assertEquals(before, first.members().all());
-
-            assertRuns("store", "member", dir, "update", "server-3", "--peer=127.0.0.1:1");
-            assertPrinted("server-3 .* 127\\.0\\.0\\.1:1 .* voter");
-        }
+        command.assertSaid(
+                1, "no server could handle the request", "store", "member", file, "list");
     }
 
     @Test
     void aDryRunRefusesWhatCannotBe() throws IOException {
         Path cluster = folder.resolve("cluster");
         String dir = "--dir=" + cluster;
-        try (var members = LocalMembers.of(cluster, 1)) {
-            members.open("server-1").commit(Transaction.put(KEY, Bytes.utf8("1")));
+        try (var _ = ReadyServer.open(LocalCluster.forThisProcess(cluster, 1))) {
+            command.assertSaid(
+                    EXIT_CONFIG, "there is no member x", "store", "member", dir, "remove", "x");
             command.assertSaid(
                     EXIT_CONFIG,
-                    "there is no other voting member",
+                    "server-1 is the last voting member",
                     "store",
                     "member",
                     dir,
@@ -192,30 +97,6 @@ final class StoreMemberIT {
                     "promote",
                     "server-1",
                     "--dry-run");
-        }
-    }
-
-    @Test
-    void leadershipIsHandedToTheNamedServer() throws IOException {
-        Path cluster = folder.resolve("cluster");
-        String dir = "--dir=" + cluster;
-        try (var members = LocalMembers.of(cluster, 3)) {
-            RatisStore first = members.open("server-1");
-            members.open("server-2");
-            members.open("server-3");
-            first.commit(Transaction.put(KEY, Bytes.utf8("1")));
-            String leader = first.status().leader().orElseThrow();
-            String successor = leader.equals("server-3") ? "server-2" : "server-3";
-
-            assertRuns("store", "move-leader", dir, "--dry-run");
-            assertPrinted(leader + " will transfer Raft leadership to server-.*");
-            assertEquals(leader, first.status().leader().orElseThrow());
-            assertRuns("store", "move-leader", dir, successor);
-            assertPrinted(successor + " is the Raft leader\\.");
-            await().atMost(Duration.ofSeconds(30))
-                    .until(() -> first.status().leader().filter(successor::equals).isPresent());
-            assertRuns("store", "move-leader", dir, successor);
-            assertPrinted(successor + " is already the Raft leader\\.");
         }
     }
 

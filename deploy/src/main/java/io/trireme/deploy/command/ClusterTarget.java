@@ -274,7 +274,7 @@ public final class ClusterTarget {
     }
 
     /** Keeps a call for a stopped cluster from reaching its restored copy. */
-    void requireNotDisplaced() {
+    public void requireNotDisplaced() {
         if (findOwn().filter(OwnCluster::isDisplaced).isPresent()) {
             throw new RejectedException(
                     "%s is stopped, and something else listens at %s. Nothing was changed. If that is another cluster, name it with --dir"

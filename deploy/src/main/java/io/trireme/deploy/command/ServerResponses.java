@@ -2,10 +2,11 @@ package io.trireme.deploy.command;
 
 import io.trireme.client.ApiCall;
 import io.trireme.config.admin.AdminClient;
-import io.trireme.operations.status.ServerStatus;
+import io.trireme.config.admin.ClientErrorException;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -18,12 +19,39 @@ import java.util.TreeMap;
 public record ServerResponses<T>(SortedMap<String, T> results, List<String> failures) {
     /** A call for one server. */
     public interface Call<T> {
-        T on(AdminClient server) throws IOException, InterruptedException;
+        T on(String server) throws IOException, InterruptedException;
     }
 
     public static <T> ServerResponses<T> collect(AdminClient client, ApiCall call, Class<T> type)
             throws IOException, InterruptedException {
-        return collect(client, server -> server.send(call, type));
+        return collect(client, server -> send(client, server, call, type));
+    }
+
+    /** Calls one server. The header keeps another server at its address from handling the call. */
+    public static <T> T send(AdminClient client, String server, ApiCall call, Class<T> type)
+            throws IOException, InterruptedException {
+        return client.on(server).send(call.withHeader(AdminClient.SERVER_HEADER, server), type);
+    }
+
+    /**
+     * Sends a call that changes nothing to one server after another, because a server may respond
+     * and yet be cut off from the quorum. The client stays with the server that has succeeded.
+     */
+    public static <T> T first(AdminClient client, ApiCall call, Class<T> type)
+            throws IOException, InterruptedException {
+        var failures = new ArrayList<String>();
+        do {
+            try {
+                return client.send(call, type);
+            } catch (ClientErrorException e) {
+                throw e;
+            } catch (IOException e) {
+                failures.add(e.getMessage());
+            }
+        } while (failures.size() < client.servers().size());
+        throw new IOException(
+                "no server could handle the request (%s); nothing was changed, see `trireme status`"
+                        .formatted(String.join("; ", new LinkedHashSet<>(failures))));
     }
 
     /** Calls the servers in turn, and fails only if all of them fail. */
@@ -33,7 +61,7 @@ public record ServerResponses<T>(SortedMap<String, T> results, List<String> fail
         var failures = new ArrayList<String>();
         for (var server : client.servers()) {
             try {
-                results.put(server.name(), call.on(client.on(server.name())));
+                results.put(server.name(), call.on(server.name()));
             } catch (IOException e) {
                 failures.add(server.name() + ": " + e.getMessage());
             }
@@ -43,18 +71,5 @@ public record ServerResponses<T>(SortedMap<String, T> results, List<String> fail
             throw new IOException(String.join("; ", failures));
         }
         return new ServerResponses<>(results, failures);
-    }
-
-    /** The servers that responded, the ready ones first. */
-    public static List<ServerStatus> responding(List<ServerStatus> servers) throws IOException {
-        var up =
-                servers.stream()
-                        .filter(server -> server.raft().isPresent())
-                        .sorted((one, other) -> Boolean.compare(other.ready(), one.ready()))
-                        .toList();
-        if (up.isEmpty()) {
-            throw new IOException("no server responded; see trireme status");
-        }
-        return up;
     }
 }

@@ -216,7 +216,6 @@ final class ClusterTargetTest {
 
             assertThrows(RejectedException.class, target::client);
             assertThrows(RejectedException.class, target::endpoint);
-            assertThrows(RejectedException.class, () -> EtcdEndpoints.find(target));
             assertTrue(target("stopped", "-", "", flag).isRemote());
 
             stopped.processes().register("balancer", ProcessHandle.current());

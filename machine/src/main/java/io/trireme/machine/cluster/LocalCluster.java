@@ -344,10 +344,6 @@ public final class LocalCluster {
         return ClusterPki.admin(pkiFolder());
     }
 
-    public ClientFiles etcdClient() {
-        return ClusterPki.etcdClient(pkiFolder());
-    }
-
     /**
      * Keeps other commands from starting and stopping processes of this folder at the same time;
      * waits for one that does.

@@ -20,7 +20,11 @@ import io.trireme.store.etcd.EtcdIds;
 import java.util.List;
 import java.util.Optional;
 
-/** The routes that list and change the store's members. A POST needs an administrator. */
+/**
+ * The routes that list and change the store's members. A POST needs an administrator.
+ *
+ * <p>They must work while the Kubernetes API does not, so they read no watch cache.
+ */
 public record MemberRoutes(ServerConfig config, Store store) implements Feature {
     /**
      * GET returns the {@link Listing} that a quorum confirms. POST applies a {@link MemberRequest},
@@ -138,8 +142,7 @@ public record MemberRoutes(ServerConfig config, Store store) implements Feature 
                                 config.etcd()
                                         .map(etcd -> etcd.members().get(member.id()))
                                         .map(address -> "https://" + address));
-        return StoreMember.of(
-                new Members.Member(member.id(), member.address(), url, member.learner()),
-                EtcdIds.ofMember(config.clusterId(), member.id()));
+        String id = Long.toHexString(EtcdIds.ofMember(config.clusterId(), member.id()));
+        return new StoreMember(member.id(), id, member.address(), url, member.learner());
     }
 }

@@ -7,13 +7,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
 
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyChannelBuilder;
 import io.trireme.apiserver.metrics.LabelledMetrics;
 import io.trireme.apiserver.metrics.PrometheusText;
 import io.trireme.config.pki.ClusterPki;
 import io.trireme.store.etcd.EtcdConfig;
 import io.trireme.store.etcd.EtcdServer;
 import io.trireme.store.etcd.EtcdTls;
-import io.trireme.store.etcd.MembersClient;
+import io.trireme.store.etcd.wire.MaintenanceGrpc;
+import io.trireme.store.etcd.wire.MoveLeaderRequest;
+import io.trireme.store.etcd.wire.StatusRequest;
 import io.trireme.store.memory.InMemoryStore;
 
 import org.junit.jupiter.api.AfterEach;
@@ -39,7 +45,7 @@ final class EtcdCallMetricsIT {
     @TempDir private Path folder;
     private final InMemoryStore store = new InMemoryStore();
     private EtcdServer door;
-    private MembersClient client;
+    private ManagedChannel channel;
 
     @BeforeEach
     void open() throws IOException {
@@ -50,26 +56,29 @@ final class EtcdCallMetricsIT {
                 new EtcdTls(files.ca(), folder.resolve("a-etcd.crt"), folder.resolve("a-etcd.key"));
         var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         door = EtcdServer.open(new EtcdConfig("metrics", bind, Map.of(), tls), store);
-        client =
-                MembersClient.open(
-                        door.address(),
-                        new EtcdTls(files.ca(), files.certificate(), files.key()),
-                        LIMIT);
+        var context =
+                GrpcSslContexts.forClient()
+                        .trustManager(files.ca().toFile())
+                        .keyManager(files.certificate().toFile(), files.key().toFile());
+        channel =
+                NettyChannelBuilder.forAddress(door.address()).sslContext(context.build()).build();
     }
 
     @AfterEach
     void close() {
-        client.close();
+        channel.shutdownNow();
         door.close();
         store.close();
     }
 
     @Test
-    void callsAreCountedUnderEtcdsNamesAndLabels() throws IOException {
-        long self = client.standing().number();
-        client.moveLeader(self);
-        client.moveLeader(self);
-        assertThrows(IOException.class, () -> client.moveLeader(self + 1));
+    void callsAreCountedUnderEtcdsNamesAndLabels() {
+        var client = MaintenanceGrpc.newBlockingStub(channel);
+        long self = client.status(StatusRequest.getDefaultInstance()).getHeader().getMemberId();
+        var _ = client.moveLeader(MoveLeaderRequest.newBuilder().setTargetID(self).build());
+        var _ = client.moveLeader(MoveLeaderRequest.newBuilder().setTargetID(self).build());
+        var unknown = MoveLeaderRequest.newBuilder().setTargetID(self + 1).build();
+        assertThrows(StatusRuntimeException.class, () -> client.moveLeader(unknown));
 
         String labels =
                 "grpc_method=\"MoveLeader\",grpc_service=\"etcdserverpb.Maintenance\","

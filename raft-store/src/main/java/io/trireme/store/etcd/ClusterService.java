@@ -32,19 +32,12 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private final Headers headers;
     private final Map<String, String> clientUrls;
     private final LongRunningCalls calls;
-    private final boolean dryRun;
 
     /**
      * @param clientUrls by member, of those that the group was made with
-     * @param dryRun whether changes are only checked
      */
     ClusterService(
-            Store store,
-            Headers headers,
-            Map<String, String> clientUrls,
-            LongRunningCalls calls,
-            boolean dryRun) {
-        this.dryRun = dryRun;
+            Store store, Headers headers, Map<String, String> clientUrls, LongRunningCalls calls) {
         this.store = store;
         this.headers = headers;
         this.clientUrls = clientUrls;
@@ -75,7 +68,8 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                     String address = PeerUrls.address(request.getPeerURLsList());
                     var candidate =
                             new Candidate(Optional.empty(), address, request.getIsLearner());
-                    Changed done = changed(LongWait.call(calls, () -> members().add(candidate)));
+                    Changed done =
+                            changed(LongWait.call(calls, () -> store.members().add(candidate)));
                     return MemberAddResponse.newBuilder()
                             .setHeader(headers.latest())
                             .setMember(wire(done.member()))
@@ -90,7 +84,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         Calls.answer(
                 caller,
                 () -> {
-                    Changed done = changed(members().remove(name(request.getID())));
+                    Changed done = changed(store.members().remove(name(request.getID())));
                     return MemberRemoveResponse.newBuilder()
                             .setHeader(headers.latest())
                             .addAllMembers(wire(done.members()))
@@ -105,7 +99,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 caller,
                 () -> {
                     String address = PeerUrls.address(request.getPeerURLsList());
-                    Changed done = changed(members().update(name(request.getID()), address));
+                    Changed done = changed(store.members().update(name(request.getID()), address));
                     return MemberUpdateResponse.newBuilder()
                             .setHeader(headers.latest())
                             .addAllMembers(wire(done.members()))
@@ -119,7 +113,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         Calls.answer(
                 caller,
                 () -> {
-                    Changed done = changed(members().promote(name(request.getID())));
+                    Changed done = changed(store.members().promote(name(request.getID())));
                     return MemberPromoteResponse.newBuilder()
                             .setHeader(headers.latest())
                             .addAllMembers(wire(done.members()))
@@ -127,16 +121,10 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 });
     }
 
-    private Members members() {
-        return dryRun ? store.members().dryRun() : store.members();
-    }
-
     /** Only our own client makes dry runs, so their errors need not be etcd's. */
     private Changed changed(MembershipOutcome outcome) {
         return switch (outcome) {
             case Changed done -> done;
-            case MembershipOutcome.Refused refused when dryRun ->
-                    throw EtcdErrors.explained(refused);
             case MembershipOutcome.Refused refused -> throw EtcdErrors.of(refused);
         };
     }

@@ -36,9 +36,7 @@ final class EtcdServices {
                 new LeaseService(store, access, headers),
                 new LockService(contests, headers, checks),
                 new ElectionService(contests, headers, checks),
-                new ClusterService(store, headers, config.clientUrls(), calls, false),
-                new MembershipDryRun(
-                        new ClusterService(store, headers, config.clientUrls(), calls, true)),
+                new ClusterService(store, headers, config.clientUrls(), calls),
                 new MaintenanceService(store, access, headers),
                 new AuthService(store, headers, access, tokens),
                 new HealthService());

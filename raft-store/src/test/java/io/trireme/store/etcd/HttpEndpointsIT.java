@@ -89,17 +89,6 @@ class HttpEndpointsIT {
         }
     }
 
-    @Test
-    void aDryRunIsRejectedWithTheReason() throws IOException {
-        try (var client = MembersClient.open(server.address(), tls, Duration.ofMinutes(1))) {
-            long only = client.standing().number();
-            var failure =
-                    assertThrows(MemberCallException.class, () -> client.dryRun().remove(only));
-            assertEquals(MemberCallException.Kind.REJECTED, failure.kind());
-            assertEquals("member memory is the last", failure.getMessage().split("failed: ", 2)[1]);
-        }
-    }
-
     private HttpClient client(HttpClient.Version protocol, boolean certificate) throws IOException {
         var builder =
                 SslContextBuilder.forClient()

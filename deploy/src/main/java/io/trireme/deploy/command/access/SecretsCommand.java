@@ -1,5 +1,6 @@
 package io.trireme.deploy.command.access;
 
+import io.trireme.client.ApiCall;
 import io.trireme.config.admin.AdminClient;
 import io.trireme.config.admin.RejectedException;
 import io.trireme.config.pki.EncryptionKey;
@@ -16,27 +17,27 @@ import io.trireme.deploy.command.WaitOption;
 import io.trireme.deploy.command.backup.ArchivePurge;
 import io.trireme.operations.backups.BackupRoutes;
 import io.trireme.operations.rotation.RecoveryKeyRotation;
-import io.trireme.operations.status.ServerStatus;
-import io.trireme.operations.status.StatusReader;
 import io.trireme.protection.backup.NewFile;
 import io.trireme.protection.encryption.SecretsRoutes;
 import io.trireme.protection.encryption.SecretsStatus;
 import io.trireme.protection.encryption.SecretsStatus.Progress;
-import io.trireme.store.ClusterVersion;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import tools.jackson.databind.JsonNode;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Encryption at rest. The servers do the work, so the command can be stopped at any time. */
@@ -59,8 +60,10 @@ public final class SecretsCommand extends CommandGroup {
             mixinStandardHelpOptions = true)
     int status(@Mixin ProgressDisplay display, @Mixin TimeoutOption timeout)
             throws IOException, InterruptedException {
-        try (var reader = cluster.statusReader(timeout.orElse(TIMEOUT))) {
-            SecretsStatus status = read(reader, reader.read().servers());
+        try (var client = cluster.client(timeout.orElse(TIMEOUT))) {
+            SecretsStatus status =
+                    ServerResponses.first(
+                            client, ApiCall.get(SecretsRoutes.STATUS), SecretsStatus.class);
             display.report(status, out -> SecretsText.print(out, status));
             return status.encrypted() && status.progress() == Progress.done ? 0 : 1;
         }
@@ -95,15 +98,14 @@ public final class SecretsCommand extends CommandGroup {
             @Mixin ProgressDisplay display,
             @Mixin TimeoutOption timeout)
             throws IOException, InterruptedException {
-        try (var reader = cluster.statusReader(timeout.orElse(TIMEOUT))) {
-            List<ServerStatus> servers = reader.read().servers();
-            SecretsStatus before = read(reader, servers);
-            if (before.reason().equals(SecretsStatus.VERSION_TOO_LOW)) {
-                throw new IOException(before.reason());
-            }
-            boolean addsKey = newKey || before.needsKey();
-            if (addsKey) {
-                requireAllUp(servers);
+        try (var client = cluster.client(timeout.orElse(TIMEOUT))) {
+            ServerResponses<SecretsStatus> before = readAll(client);
+            SortedMap<String, SecretsStatus> servers = before.results();
+            boolean addsKey = newKey || servers.firstEntry().getValue().needsKey();
+            if (addsKey && !before.failures().isEmpty()) {
+                throw new IOException(
+                        "a new encryption key must reach every server; "
+                                + before.failures().getFirst());
             }
             var steps = new ArrayList<String>();
             if (addsKey) {
@@ -122,24 +124,23 @@ public final class SecretsCommand extends CommandGroup {
             if (purgeArchive) {
                 prompt.confirm(ArchivePurge.question(cluster));
             }
-            String keyId = addsKey ? distributeKey(reader, servers, display) : "";
+            String keyId = addsKey ? distributeKey(client, servers.keySet(), display) : "";
             long generation =
-                    reader.post(
-                                    ServerResponses.responding(servers).getFirst(),
+                    post(
+                                    client,
+                                    servers.firstKey(),
                                     SecretsRoutes.ROTATE + unarchived.query(),
                                     keyId)
                             .required("generation")
                             .asLong();
             display.progress("Rotation " + generation + " has begun.");
-            SecretsStatus after = wait.until("rotation", "secrets", () -> requireRotated(reader));
-            if (after.clusterVersion() >= ClusterVersion.ARCHIVE.value()) {
-                if (purgeArchive) {
-                    var _ = ArchivePurge.purgeAndWait(reader, wait, display::progress);
-                } else {
-                    display.progress(
-                            "The archive and the scheduled backups keep the old values until they expire; `%s` deletes them."
-                                    .formatted(cluster.hint("backup purge")));
-                }
+            SecretsStatus after = wait.until("rotation", "secrets", () -> requireRotated(client));
+            if (purgeArchive) {
+                var _ = ArchivePurge.purgeAndWait(client, wait, display::progress);
+            } else {
+                display.progress(
+                        "The archive and the scheduled backups keep the old values until they expire; `%s` deletes them."
+                                .formatted(cluster.hint("backup purge")));
             }
             display.report(after, out -> SecretsText.print(out, after));
             return 0;
@@ -212,23 +213,13 @@ public final class SecretsCommand extends CommandGroup {
         }
     }
 
-    private static void requireAllUp(List<ServerStatus> servers) throws IOException {
-        for (ServerStatus server : servers) {
-            if (server.raft().isEmpty()) {
-                throw new IOException(
-                        "a new encryption key must reach every server; %s: %s"
-                                .formatted(server.name(), server.reason()));
-            }
-        }
-    }
-
     /** A key that reaches only some servers stays unused. */
     private static String distributeKey(
-            StatusReader reader, List<ServerStatus> servers, ProgressDisplay display)
+            AdminClient client, Set<String> servers, ProgressDisplay display)
             throws IOException, InterruptedException {
         var key = EncryptionKey.generate();
-        for (ServerStatus server : servers) {
-            var _ = reader.post(server, SecretsRoutes.KEYS, key.base64());
+        for (String server : servers) {
+            var _ = post(client, server, SecretsRoutes.KEYS, key.base64());
         }
         display.progress(
                 "Added the key %s to %s on every server. Keep a copy of that file: new backups need it."
@@ -237,25 +228,33 @@ public final class SecretsCommand extends CommandGroup {
     }
 
     /** Requires that the rotation is done on every server that responds. */
-    private static SecretsStatus requireRotated(StatusReader reader)
+    private static SecretsStatus requireRotated(AdminClient client)
             throws IOException, InterruptedException {
-        List<ServerStatus> servers = reader.read().servers();
-        var up = ServerResponses.responding(servers).stream().map(ServerStatus::name).toList();
-        SecretsStatus status = read(reader, servers);
+        SortedMap<String, SecretsStatus> up = readAll(client).results();
+        SecretsStatus status = up.firstEntry().getValue();
         if (status.progress() == Progress.rewriting
                 || status.servers().stream()
-                        .anyMatch(one -> !one.erased() && up.contains(one.name()))) {
+                        .anyMatch(one -> !one.erased() && up.containsKey(one.name()))) {
             throw new IOException("it is still " + status.progress());
         }
         return status;
     }
 
-    private static SecretsStatus read(StatusReader reader, List<ServerStatus> servers)
+    /** The status according to each server that has a quorum. */
+    private static ServerResponses<SecretsStatus> readAll(AdminClient client)
             throws IOException, InterruptedException {
-        ServerStatus server = ServerResponses.responding(servers).getFirst();
-        if (server.versions().filter(versions -> versions.server() == 1).isPresent()) {
-            throw new IOException(SecretsStatus.VERSION_TOO_LOW);
+        return ServerResponses.collect(
+                client, ApiCall.get(SecretsRoutes.STATUS), SecretsStatus.class);
+    }
+
+    private static JsonNode post(AdminClient client, String server, String path, String text)
+            throws IOException, InterruptedException {
+        var call =
+                new ApiCall("POST", path, new TreeMap<>(), text.getBytes(StandardCharsets.UTF_8));
+        try {
+            return ServerResponses.send(client, server, call, JsonNode.class);
+        } catch (IOException e) {
+            throw new IOException(server + ": " + e.getMessage(), e);
         }
-        return reader.get(server, SecretsRoutes.STATUS, SecretsStatus.class);
     }
 }

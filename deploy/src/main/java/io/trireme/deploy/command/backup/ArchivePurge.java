@@ -1,18 +1,21 @@
 package io.trireme.deploy.command.backup;
 
+import io.trireme.config.admin.AdminClient;
 import io.trireme.deploy.command.ClusterTarget;
 import io.trireme.deploy.command.ProgressDisplay;
 import io.trireme.deploy.command.Prompt;
 import io.trireme.deploy.command.TimeoutOption;
 import io.trireme.deploy.command.WaitOption;
-import io.trireme.operations.status.StatusReader;
 import io.trireme.protection.archive.ArchiveRoutes;
 import io.trireme.protection.archive.ArchiveStatus;
 
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+import tools.jackson.databind.JsonNode;
+
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -37,17 +40,16 @@ public final class ArchivePurge {
         if (!dryRun) {
             prompt.require(question(cluster));
         }
-        try (var reader = cluster.statusReader(timeout.orElse(ArchiveReport.TIMEOUT))) {
-            ArchiveReport archives =
-                    dryRun
-                            ? ArchiveReport.read(reader)
-                            : purgeAndWait(reader, wait, display::result);
-            if (dryRun) {
-                display.result(
-                        "A purge deletes the scheduled backups and this history of %s:\n%sNothing was changed (--dry-run)."
-                                .formatted(cluster.name(), archives.text(List.of())));
+        try (var client = cluster.client(timeout.orElse(Duration.ofSeconds(30)))) {
+            if (!dryRun) {
+                display.report(new Result(false, purgeAndWait(client, wait, display::result)));
+                return 0;
             }
-            display.report(new Result(dryRun, archives.servers()));
+            var archives = ArchiveReport.read(client);
+            display.result(
+                    "A purge deletes the scheduled backups and this history of %s:\n%sNothing was changed (--dry-run)."
+                            .formatted(cluster.name(), archives.text(List.of())));
+            display.report(new Result(true, archives.servers()));
             return 0;
         }
     }
@@ -58,27 +60,26 @@ public final class ArchivePurge {
     }
 
     /** Purges the archive, waits for the servers that respond, and says what was done. */
-    public static ArchiveReport purgeAndWait(
-            StatusReader reader, WaitOption wait, Consumer<String> out)
+    public static SortedMap<String, ArchiveStatus> purgeAndWait(
+            AdminClient client, WaitOption wait, Consumer<String> out)
             throws IOException, InterruptedException {
         long revision =
-                reader.post(ArchiveReport.responding(reader).getFirst(), ArchiveRoutes.PURGE, "")
+                client.send(AdminClient.emptyPost(ArchiveRoutes.PURGE), JsonNode.class)
                         .required("revision")
                         .asLong();
-        ArchiveReport after =
+        SortedMap<String, ArchiveStatus> after =
                 wait.until(
                         "purge",
                         "backup",
                         () -> {
-                            var archives = ArchiveReport.read(reader);
-                            List<String> pending =
-                                    ArchiveStatus.pendingPurge(archives.servers(), revision);
+                            var archives = ArchiveReport.read(client).servers();
+                            List<String> pending = ArchiveStatus.pendingPurge(archives, revision);
                             if (!pending.isEmpty()) {
                                 throw new IOException(String.join(", ", pending));
                             }
                             return archives;
                         });
-        out.accept(describePurge(after.servers(), revision));
+        out.accept(describePurge(after, revision));
         return after;
     }
 

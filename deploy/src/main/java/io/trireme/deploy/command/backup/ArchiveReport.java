@@ -1,54 +1,26 @@
 package io.trireme.deploy.command.backup;
 
+import io.trireme.client.ApiCall;
+import io.trireme.config.admin.AdminClient;
 import io.trireme.deploy.command.ServerResponses;
-import io.trireme.operations.status.ServerStatus;
-import io.trireme.operations.status.StatusReader;
 import io.trireme.operations.status.StatusTable;
 import io.trireme.protection.archive.ArchiveRoutes;
 import io.trireme.protection.archive.ArchiveStatus;
-import io.trireme.store.ClusterVersion;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /** The state of the archives of the servers that respond. */
-public record ArchiveReport(SortedMap<String, ArchiveStatus> servers) {
-    static final Duration TIMEOUT = Duration.ofSeconds(30);
-
-    static ArchiveReport read(StatusReader reader) throws IOException, InterruptedException {
-        var statuses = new TreeMap<String, ArchiveStatus>();
-        for (ServerStatus server : responding(reader)) {
-            statuses.put(
-                    server.name(), reader.get(server, ArchiveRoutes.STATUS, ArchiveStatus.class));
-        }
-        return new ArchiveReport(statuses);
-    }
-
-    /** The servers that respond and know the archive, the ready ones first. */
-    static List<ServerStatus> responding(StatusReader reader)
-            throws IOException, InterruptedException {
-        var servers =
-                ServerResponses.responding(reader.read().servers()).stream()
-                        .filter(server ->
-                                server.versions()
-                                        .filter(own ->
-                                                own.server() >= ClusterVersion.ARCHIVE.value())
-                                        .isPresent())
-                        .toList();
-        if (servers.isEmpty()) {
-            throw new IOException(
-                    "no server of version "
-                            + ClusterVersion.ARCHIVE
-                            + " or later responded; see trireme status");
-        }
-        return servers;
+record ArchiveReport(SortedMap<String, ArchiveStatus> servers) {
+    static ArchiveReport read(AdminClient client) throws IOException, InterruptedException {
+        var call = ApiCall.get(ArchiveRoutes.STATUS);
+        return new ArchiveReport(
+                ServerResponses.collect(client, call, ArchiveStatus.class).results());
     }
 
     List<String> warnings(Instant now) {

@@ -3,18 +3,15 @@ package io.trireme.deploy.command.backup;
 import io.trireme.config.ConfigException;
 import io.trireme.config.admin.AdminClient;
 import io.trireme.config.pki.EncryptionKey;
-import io.trireme.config.pki.RecoveryKeys;
 import io.trireme.deploy.command.ClusterTarget;
-import io.trireme.deploy.command.EtcdEndpoints;
 import io.trireme.deploy.command.ProgressDisplay;
+import io.trireme.deploy.command.ServerResponses;
 import io.trireme.deploy.command.TimeoutOption;
 import io.trireme.operations.backups.BackupRoutes;
 import io.trireme.protection.backup.BackupTransfer;
 import io.trireme.protection.backup.NewFile;
 import io.trireme.protection.backup.RestorePoint;
 import io.trireme.store.backup.BackupFileException;
-import io.trireme.store.etcd.BackupDownload;
-import io.trireme.store.etcd.EtcdTls;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,11 +24,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /** Saves the store of a running cluster to one file. */
@@ -44,8 +39,7 @@ import java.util.concurrent.Callable;
         },
         mixinStandardHelpOptions = true)
 final class BackupCreateCommand implements Callable<Integer> {
-    private static final Duration LOOK_LIMIT = Duration.ofSeconds(30);
-    private static final Duration LIMIT = Duration.ofHours(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Spec private CommandSpec spec;
     @Mixin private ClusterTarget cluster;
@@ -66,13 +60,30 @@ final class BackupCreateCommand implements Callable<Integer> {
     }
 
     private int run(ObjectNode result) throws IOException, InterruptedException {
-        try (var made = NewFile.begin(file)) {
-            result.put("dryRun", dryRun).put("file", made.target().toString());
-            Optional<EtcdEndpoints> etcd = EtcdEndpoints.find(cluster);
-            if (etcd.isPresent()) {
-                saveFromEtcd(etcd.get(), made, result);
-            } else {
-                saveFromApi(made, result);
+        try (var data = NewFile.begin(file);
+                var secrets = NewFile.begin(RestorePoint.secretsFile(data.target()));
+                var client = cluster.client(timeout.orElse(TIMEOUT))) {
+            result.put("dryRun", dryRun).put("file", data.target().toString());
+            var plan = AdminClient.emptyPost(BackupRoutes.PLAN);
+            explain(data.target(), ServerResponses.first(client, plan, BackupRoutes.Preview.class));
+            PrintWriter out = spec.commandLine().getOut();
+            if (BackupText.ends(out, dryRun)) {
+                return 0;
+            }
+            RestorePoint point;
+            try (var response = client.open(AdminClient.emptyPost(BackupRoutes.DOWNLOAD))) {
+                point = BackupTransfer.receive(response, data, secrets);
+            }
+            out.println();
+            BackupText.print(out, data.target().toString(), point);
+            BackupText.put(result, point);
+            spec.commandLine()
+                    .getErr()
+                    .printf(
+                            "The CAs and keys are in %s, sealed with the recovery key. A restore needs your own copy of that key.%n",
+                            secrets.target());
+            if (cluster.findLocal().isPresent()) {
+                keepLocalKeys(point);
             }
             return 0;
         } catch (BackupFileException e) {
@@ -80,76 +91,9 @@ final class BackupCreateCommand implements Callable<Integer> {
         }
     }
 
-    private void saveFromApi(NewFile made, ObjectNode result)
-            throws IOException, InterruptedException {
-        try (var secrets = NewFile.begin(RestorePoint.secretsFile(made.target()));
-                var client = cluster.client(timeout.orElse(LOOK_LIMIT))) {
-            var plan = AdminClient.emptyPost(BackupRoutes.PLAN);
-            explain(made.target(), client.send(plan, BackupRoutes.Preview.class));
-            if (!BackupText.ends(spec.commandLine().getOut(), dryRun)) {
-                try (var response = client.open(AdminClient.emptyPost(BackupRoutes.DOWNLOAD))) {
-                    print(made.target(), BackupTransfer.receive(response, made, secrets), result);
-                }
-                printSealed(secrets.target());
-            }
-        }
-    }
-
-    /** The etcd API also serves while the Kubernetes API does not, and in older releases. */
-    private void saveFromEtcd(EtcdEndpoints etcd, NewFile made, ObjectNode result)
-            throws IOException {
-        BackupDownload.Source source =
-                etcd.firstAnswer((address, tls) ->
-                        BackupDownload.look(address, tls, timeout.orElse(LOOK_LIMIT)));
-        explain(
-                made.target(),
-                new BackupRoutes.Preview(
-                        etcd.clusterId(),
-                        source.revision().value(),
-                        source.inUseBytes(),
-                        source.hasLeader()));
-        if (!BackupText.ends(spec.commandLine().getOut(), dryRun)) {
-            RestorePoint point = etcd.firstAnswer((address, tls) -> fetch(address, tls, made));
-            print(made.keep(), point, result);
-            seal(made.target());
-            keepLocalKeys(point);
-        }
-    }
-
-    private void print(Path backup, RestorePoint point, ObjectNode result) {
-        spec.commandLine().getOut().println();
-        BackupText.print(spec.commandLine().getOut(), backup.toString(), point);
-        BackupText.put(result, point);
-    }
-
-    private void printSealed(Path secrets) {
-        spec.commandLine()
-                .getErr()
-                .println(
-                        "The CAs and keys are in "
-                                + secrets
-                                + ", sealed with the recovery key. A restore needs your own copy of that key.");
-    }
-
-    /** The backup is valid without the secrets, so a failure is only a warning. */
-    private void seal(Path backup) {
-        try {
-            printSealed(RestorePoint.seal(cluster.serversHere().getFirst(), backup));
-        } catch (IOException | ConfigException e) {
-            spec.commandLine()
-                    .getErr()
-                    .println(
-                            "trireme: the CAs and keys were not saved beside the backup: "
-                                    + e.getMessage());
-        }
-    }
-
     /** A local cluster's directory is often deleted or moved before its backup is restored. */
     private void keepLocalKeys(RestorePoint point) throws IOException {
-        if (cluster.server().isPresent()) {
-            return;
-        }
-        Path pkiDir = cluster.serversHere().getFirst().pkiDir();
+        Path pkiDir = cluster.pkiDir();
         Path copy = EncryptionKey.besideLocalCluster(pkiDir);
         PrintWriter err = spec.commandLine().getErr();
         try {
@@ -187,11 +131,5 @@ final class BackupCreateCommand implements Callable<Integer> {
                     writes that other members acknowledged may be missing.\
                     """);
         }
-    }
-
-    private RestorePoint fetch(InetSocketAddress door, EtcdTls tls, NewFile made)
-            throws IOException {
-        made.write(out -> BackupDownload.fetch(door, tls, timeout.orElse(LIMIT), out));
-        return RestorePoint.read(made.part(), RecoveryKeys.NONE);
     }
 }

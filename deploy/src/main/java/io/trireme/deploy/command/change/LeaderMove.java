@@ -28,7 +28,18 @@ record LeaderMove(String leader, String successor) {
             Map<String, Long> applied,
             Optional<String> wanted) {
         if (wanted.isPresent()) {
-            if (StoreMembers.require(members, wanted.get()).learner()) {
+            StoreMember member =
+                    members.stream()
+                            .filter(one -> one.name().equals(wanted.get()))
+                            .findFirst()
+                            .orElseThrow(() ->
+                                    new RejectedException(
+                                            wanted.get()
+                                                    + " is not a member; the members are "
+                                                    + members.stream()
+                                                            .map(StoreMember::name)
+                                                            .toList()));
+            if (member.learner()) {
                 throw new RejectedException(
                         wanted.get()
                                 + " is a learner, which cannot become the leader; promote it first");

@@ -38,7 +38,7 @@ record MemberReport(PrintWriter out, boolean json) {
         }
     }
 
-    static long voters(List<StoreMember> members) {
+    private static long voters(List<StoreMember> members) {
         return members.stream().filter(listed -> !listed.learner()).count();
     }
 
@@ -68,7 +68,7 @@ record MemberReport(PrintWriter out, boolean json) {
             out.printf(
                     row,
                     member.name(),
-                    member.id().orElse("-"),
+                    member.id(),
                     member.peer(),
                     member.clientUrl().orElse("-"),
                     role(member.learner()));

@@ -1,9 +1,16 @@
 package io.trireme.deploy.command.change;
 
+import io.trireme.config.ConfigException;
+import io.trireme.config.HostPort;
+import io.trireme.config.ServerConfig;
 import io.trireme.config.ShellText;
+import io.trireme.config.admin.RejectedException;
+import io.trireme.config.pki.ClientFiles;
+import io.trireme.config.pki.ClusterPki;
 import io.trireme.deploy.command.ClusterTarget;
-import io.trireme.deploy.command.EtcdEndpoints;
 import io.trireme.deploy.command.ReportFormat;
+import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.operations.address.Membership;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,6 +22,10 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
@@ -36,16 +47,25 @@ public final class StoreEnvCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        EtcdEndpoints doors = EtcdEndpoints.of(cluster);
+        Optional<ServerConfig> server = cluster.server();
+        cluster.requireNotDisplaced();
+        Collection<HostPort> addresses =
+                server.isPresent() ? addresses(server.get()) : addresses(cluster.local());
+        ClientFiles client =
+                ClusterPki.etcdClient(cluster.pkiDir())
+                        .require(
+                                server.isPresent()
+                                        ? "copy the operator's etcd-client.* there"
+                                        : "stop and start the cluster to create it");
         export("API", "3");
         export(
                 "ENDPOINTS",
-                doors.addresses().values().stream()
+                addresses.stream()
                         .map(address -> "https://" + address)
                         .collect(Collectors.joining(",")));
-        export("CACERT", doors.tls().authority());
-        export("CERT", doors.tls().certificate());
-        export("KEY", doors.tls().key());
+        export("CACERT", client.ca());
+        export("CERT", client.certificate());
+        export("KEY", client.key());
         var out = spec.commandLine().getOut();
         if (output.isJson()) {
             out.println(variables.toPrettyString());
@@ -54,6 +74,31 @@ public final class StoreEnvCommand implements Callable<Integer> {
                     out.println("export " + name + "=" + ShellText.quoted(value.asString())));
         }
         return 0;
+    }
+
+    private static Collection<HostPort> addresses(LocalCluster local) {
+        var addresses =
+                local.layout().servers().stream()
+                        .flatMap(server -> server.etcd().stream())
+                        .toList();
+        if (addresses.isEmpty()) {
+            throw new RejectedException(
+                    "the cluster does not serve the etcd API yet; stop and start it");
+        }
+        return addresses;
+    }
+
+    /** This server's address comes first. */
+    private static Collection<HostPort> addresses(ServerConfig config) {
+        var etcd =
+                config.etcd()
+                        .orElseThrow(() ->
+                                new ConfigException(
+                                        "etcd-bind is missing in the configuration of "
+                                                + config.name()));
+        var addresses = new LinkedHashMap<>(Map.of(config.name(), etcd.bind().reachedHere()));
+        Membership.etcdAddresses(config).forEach(addresses::putIfAbsent);
+        return addresses.values();
     }
 
     private void export(String name, Path file) {

@@ -1,17 +1,23 @@
 package io.trireme.deploy.command.change;
 
+import io.trireme.client.ApiCall;
 import io.trireme.config.ConfigException;
 import io.trireme.config.HostPort;
+import io.trireme.config.admin.AdminClient;
+import io.trireme.config.admin.ClientErrorException;
 import io.trireme.config.admin.RejectedException;
 import io.trireme.deploy.command.ClusterTarget;
 import io.trireme.deploy.command.CommandGroup;
 import io.trireme.deploy.command.Prompt;
 import io.trireme.deploy.command.ReportFormat;
+import io.trireme.deploy.command.ServerResponses;
 import io.trireme.deploy.command.TimeoutOption;
 import io.trireme.machine.cluster.ClusterLayout;
 import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.operations.members.MemberRequest;
 import io.trireme.operations.members.MemberRequest.Verb;
+import io.trireme.operations.members.MemberRoutes;
+import io.trireme.operations.members.MemberRoutes.Listing;
 import io.trireme.operations.members.StoreMember;
 
 import picocli.CommandLine.Command;
@@ -20,7 +26,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
-import java.util.ArrayList;
+import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -38,6 +45,8 @@ import java.util.concurrent.atomic.AtomicLong;
         mixinStandardHelpOptions = true)
 public final class StoreMemberCommand extends CommandGroup {
 
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
+
     private static final long PROGRESS_SECONDS = 10;
 
     @Mixin private ClusterTarget cluster;
@@ -48,10 +57,16 @@ public final class StoreMemberCommand extends CommandGroup {
             mixinStandardHelpOptions = true)
     int list(@Mixin ReportFormat output, @Mixin TimeoutOption timeout)
             throws IOException, InterruptedException {
-        try (var client = StoreMembers.open(cluster, timeout)) {
-            report(output).list(client.list());
+        try (var client = cluster.client(timeout.orElse(TIMEOUT))) {
+            report(output).list(members(client));
             return 0;
         }
+    }
+
+    /** The members that a quorum confirms. */
+    static List<StoreMember> members(AdminClient client) throws IOException, InterruptedException {
+        return ServerResponses.first(client, ApiCall.get(MemberRoutes.MEMBERS), Listing.class)
+                .members();
     }
 
     @Command(
@@ -76,62 +91,14 @@ public final class StoreMemberCommand extends CommandGroup {
             @Mixin MemberOptions options)
             throws IOException, InterruptedException {
         String address = peer == null ? addressOf(name) : requireAddress(peer);
-        var change = new MemberRequest(voter ? Verb.ADD_VOTER : Verb.ADD_LEARNER, name, address);
-        try (var client = StoreMembers.open(cluster, options.timeout)) {
-            List<StoreMember> before = client.list();
-            List<StoreMember> planned = check(client, change, before, options);
-            String waiting = addedName(before, planned, name);
-            if (!waiting.equals(name)) {
-                throw new IOException(
-                        "the server at %s is %s, not %s; nothing was changed"
-                                .formatted(address, waiting, name));
-            }
-            List<StoreMember> after = options.dryRun ? planned : copy(client, change);
-            String added = addedName(before, after, name);
-            var report = report(options.output);
-            report.say(
-                    "%s at %s %s added to the cluster as a %s."
-                            .formatted(added, address, options.verb(), MemberReport.role(!voter)));
-            report.changed(before, after, options.dryRun);
-            if (!added.equals(name)) {
-                throw new IOException(
-                        "the server at %s is not %s; to undo this: %s"
-                                .formatted(
-                                        address,
-                                        name,
-                                        cluster.hint("store member remove " + added)));
-            }
-            return 0;
-        }
-    }
-
-    /** The etcd API adds whichever server waits at an address. */
-    private static String addedName(
-            List<StoreMember> before, List<StoreMember> after, String expected) {
-        var names = new ArrayList<>(after.stream().map(StoreMember::name).toList());
-        before.forEach(member -> names.remove(member.name()));
-        return names.isEmpty() || names.contains(expected) ? expected : names.getFirst();
-    }
-
-    /** Reports that the addition continues, because a copy of much data takes minutes. */
-    private List<StoreMember> copy(StoreMembers client, MemberRequest change)
-            throws IOException, InterruptedException {
-        var seconds = new AtomicLong();
-        try (var timer =
-                Executors.newSingleThreadScheduledExecutor(
-                        Thread.ofVirtual().name("copy-progress").factory())) {
-            var _ =
-                    timer.scheduleAtFixedRate(
-                            () ->
-                                    note(
-                                            "It is still receiving its copy of the data (%d s so far)."
-                                                    .formatted(
-                                                            seconds.addAndGet(PROGRESS_SECONDS))),
-                            PROGRESS_SECONDS,
-                            PROGRESS_SECONDS,
-                            TimeUnit.SECONDS);
-            return client.apply(change);
-        }
+        var request = new MemberRequest(voter ? Verb.ADD_VOTER : Verb.ADD_LEARNER, name, address);
+        Change change = change(request, Optional.empty(), options);
+        var report = report(options.output);
+        report.say(
+                "%s at %s %s added to the cluster as a %s."
+                        .formatted(name, address, options.verb(), MemberReport.role(!voter)));
+        report.changed(change.before(), change.after(), options.dryRun);
+        return 0;
     }
 
     @Command(
@@ -142,18 +109,12 @@ public final class StoreMemberCommand extends CommandGroup {
             @Parameters(paramLabel = "NAME", description = "the server's name") String name,
             @Mixin MemberOptions options)
             throws IOException, InterruptedException {
-        try (var client = StoreMembers.open(cluster, options.timeout)) {
-            List<StoreMember> members = client.list();
-            if (!StoreMembers.require(members, name).learner()) {
-                throw new RejectedException(name + " is already a voting member");
-            }
-            List<StoreMember> after =
-                    change(client, new MemberRequest(Verb.PROMOTE, name, ""), members, options);
-            var report = report(options.output);
-            report.say("%s %s promoted to a voting member.".formatted(name, options.verb()));
-            report.changed(members, after, options.dryRun);
-            return 0;
-        }
+        Change change =
+                change(new MemberRequest(Verb.PROMOTE, name, ""), Optional.empty(), options);
+        var report = report(options.output);
+        report.say("%s %s promoted to a voting member.".formatted(name, options.verb()));
+        report.changed(change.before(), change.after(), options.dryRun);
+        return 0;
     }
 
     @Command(
@@ -174,20 +135,15 @@ public final class StoreMemberCommand extends CommandGroup {
             @Mixin MemberOptions options)
             throws IOException, InterruptedException {
         String address = requireAddress(peer);
-        try (var client = StoreMembers.open(cluster, options.timeout)) {
-            List<StoreMember> members = client.list();
-            StoreMember member = StoreMembers.require(members, name);
-            List<StoreMember> after =
-                    change(client, new MemberRequest(Verb.UPDATE, name, address), members, options);
-            var report = report(options.output);
-            report.say(
-                    "The address of %s %s changed from %s to %s."
-                            .formatted(name, options.verb(), member.peer(), address));
-            report.say(
-                    "A member is cut off from the others until it is restarted at its new address.");
-            report.changed(members, after, options.dryRun);
-            return 0;
-        }
+        Change change =
+                change(new MemberRequest(Verb.UPDATE, name, address), Optional.empty(), options);
+        var report = report(options.output);
+        report.say(
+                "The address of %s %s changed from %s to %s."
+                        .formatted(name, options.verb(), change.previous(name).peer(), address));
+        report.say("A member is cut off from the others until it is restarted at its new address.");
+        report.changed(change.before(), change.after(), options.dryRun);
+        return 0;
     }
 
     @Command(
@@ -199,35 +155,25 @@ public final class StoreMemberCommand extends CommandGroup {
             @Mixin Prompt prompt,
             @Mixin MemberOptions options)
             throws IOException, InterruptedException {
-        try (var client = StoreMembers.open(cluster, options.timeout)) {
-            List<StoreMember> members = client.list();
-            StoreMember member = StoreMembers.require(members, name);
-            if (!member.learner() && MemberReport.voters(members) == 1) {
-                throw new RejectedException("there is no other voting member");
-            }
-            var change = new MemberRequest(Verb.REMOVE, name, "");
-            List<StoreMember> after = check(client, change, members, options);
-            if (!options.dryRun) {
-                prompt.confirm("Remove %s from %s permanently?".formatted(name, cluster.name()));
-                after = client.apply(change);
-            }
-            var report = report(options.output);
-            report.say(
-                    "%s %s removed from the cluster permanently.".formatted(name, options.verb()));
-            report.say(
-                    member.learner()
-                            ? "A removed learner is not notified: stop its server, unless `up` started it."
-                            : "A removed member's server stops within seconds.");
-            report.say("Its data directory cannot be reused.");
-            report.changed(members, after, options.dryRun);
-            if (!options.dryRun) {
-                stopIfLocal(name, report);
-            }
-            return 0;
+        Change change =
+                change(new MemberRequest(Verb.REMOVE, name, ""), Optional.of(prompt), options);
+        var report = report(options.output);
+        report.say("%s %s removed from the cluster permanently.".formatted(name, options.verb()));
+        report.say(
+                change.previous(name).learner()
+                        ? "A removed learner is not notified: stop its server, unless `up` started it."
+                        : "A removed member's server stops within seconds.");
+        report.say("Its data directory cannot be reused.");
+        report.changed(change.before(), change.after(), options.dryRun);
+        if (!options.dryRun) {
+            stopIfLocal(name, report);
         }
+        return 0;
     }
 
-    /** By itself it would end only when it has missed its leader, and a learner never. */
+    /**
+     * Stops a local server, which would run until it misses its leader, or as a learner for ever.
+     */
     private void stopIfLocal(String name, MemberReport report)
             throws IOException, InterruptedException {
         if (cluster.findLocal().isPresent()) {
@@ -244,39 +190,82 @@ public final class StoreMemberCommand extends CommandGroup {
         return new MemberReport(out(), output.isJson());
     }
 
-    private void note(String line) {
-        spec.commandLine().getErr().println(line);
-        spec.commandLine().getErr().flush();
+    /** The members before a change, and after it or its dry run. */
+    private record Change(List<StoreMember> before, List<StoreMember> after) {
+        StoreMember previous(String name) throws IOException {
+            return before.stream()
+                    .filter(member -> member.name().equals(name))
+                    .findFirst()
+                    .orElseThrow(() ->
+                            new IOException(
+                                    "the members were also changed by another command; see: store member list"));
+        }
     }
 
-    /** Checks a change and, unless this is a dry run, makes it. */
-    private List<StoreMember> change(
-            StoreMembers client,
-            MemberRequest change,
-            List<StoreMember> before,
-            MemberOptions options)
+    /**
+     * Has the server check a change and, unless this is a dry run, make it. It is never sent twice.
+     *
+     * @param removal the prompt that confirms a removal
+     */
+    private Change change(MemberRequest request, Optional<Prompt> removal, MemberOptions options)
             throws IOException, InterruptedException {
-        List<StoreMember> planned = check(client, change, before, options);
-        return options.dryRun ? planned : client.apply(change);
-    }
-
-    /** Returns the members as they would be after a change. */
-    private List<StoreMember> check(
-            StoreMembers client,
-            MemberRequest change,
-            List<StoreMember> before,
-            MemberOptions options)
-            throws IOException, InterruptedException {
-        cluster.announce();
-        try {
-            Optional<List<StoreMember>> planned = client.check(change);
-            if (planned.isEmpty() && options.dryRun) {
-                note(
-                        "WARNING: the server is too old to check this change, and may still reject it.");
+        try (var client = cluster.client(options.timeout.orElse(TIMEOUT))) {
+            List<StoreMember> before = members(client);
+            cluster.announce();
+            List<StoreMember> planned =
+                    accepted(
+                            ServerResponses.first(
+                                    client,
+                                    AdminClient.jsonPost(MemberRoutes.PLAN, request),
+                                    Listing.class));
+            if (options.dryRun) {
+                return new Change(before, planned);
             }
-            return planned.orElseGet(() -> change.preview(before));
+            if (removal.isPresent()) {
+                removal.get()
+                        .confirm(
+                                "Remove %s from %s permanently?"
+                                        .formatted(request.name(), cluster.name()));
+            }
+            return new Change(before, accepted(apply(client, request)));
+        }
+    }
+
+    private static List<StoreMember> accepted(Listing listing) {
+        if (listing.rejected().isPresent()) {
+            throw new RejectedException(listing.rejected().get() + "; nothing was changed");
+        }
+        return listing.members();
+    }
+
+    /** Reports progress while it waits, because a new member may copy data for minutes. */
+    private Listing apply(AdminClient client, MemberRequest request)
+            throws IOException, InterruptedException {
+        PrintWriter err = spec.commandLine().getErr();
+        var seconds = new AtomicLong();
+        try (var timer =
+                Executors.newSingleThreadScheduledExecutor(
+                        Thread.ofVirtual().name("copy-progress").factory())) {
+            if (request.action() == Verb.ADD_LEARNER || request.action() == Verb.ADD_VOTER) {
+                var _ =
+                        timer.scheduleAtFixedRate(
+                                () ->
+                                        err.printf(
+                                                        "It is still receiving its copy of the data (%d s so far).%n",
+                                                        seconds.addAndGet(PROGRESS_SECONDS))
+                                                .flush(),
+                                PROGRESS_SECONDS,
+                                PROGRESS_SECONDS,
+                                TimeUnit.SECONDS);
+            }
+            return request.send(client);
+        } catch (ClientErrorException e) {
+            throw e;
         } catch (IOException e) {
-            throw new IOException(e.getMessage() + "; nothing was changed", e);
+            throw new IOException(
+                    e.getMessage()
+                            + "; whether the change was made is unknown, check with: store member list",
+                    e);
         }
     }
 

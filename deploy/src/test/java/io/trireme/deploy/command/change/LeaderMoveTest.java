@@ -19,7 +19,7 @@ class LeaderMoveTest {
             List.of(A, member("b", false), member("c", false), LEARNER);
 
     private static StoreMember member(String name, boolean learner) {
-        return new StoreMember(name, Optional.empty(), name + ":2380", Optional.empty(), learner);
+        return new StoreMember(name, "1", name + ":2380", Optional.empty(), learner);
     }
 
     private static String successor(Map<String, Long> applied, Optional<String> wanted) {
