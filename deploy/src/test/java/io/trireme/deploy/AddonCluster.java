@@ -19,6 +19,7 @@ import io.trireme.client.tls.TlsContexts;
 import io.trireme.config.store.StoreSettings;
 import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.node.linux.Commands;
+import io.trireme.server.Server;
 import io.trireme.store.Bytes;
 import io.trireme.store.Transaction;
 import io.trireme.store.ratis.RatisStore;
@@ -42,7 +43,7 @@ import java.util.TreeMap;
 /** Servers in this process, with the command {@code trireme addon} and a client for them. */
 final class AddonCluster implements AutoCloseable {
     private LocalCluster cluster;
-    private final Map<String, ControlPlane> servers = new TreeMap<>();
+    private final Map<String, Server> servers = new TreeMap<>();
     private HttpTransport transport;
 
     void start(Path directory, int count) throws IOException {
@@ -66,7 +67,7 @@ final class AddonCluster implements AutoCloseable {
 
     void start(String server) throws IOException {
         var config = cluster.configuration(server, "--backup-interval=0", "--archive-retention=0");
-        servers.put(server, ControlPlane.open(config, InstantSource.system(), new SecureRandom()));
+        servers.put(server, Server.open(config, InstantSource.system(), new SecureRandom()));
     }
 
     @Override
@@ -74,7 +75,7 @@ final class AddonCluster implements AutoCloseable {
         if (transport != null) {
             transport.close();
         }
-        servers.values().forEach(ControlPlane::close);
+        servers.values().forEach(Server::close);
     }
 
     void stop(String server) {

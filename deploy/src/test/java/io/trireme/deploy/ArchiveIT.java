@@ -15,6 +15,7 @@ import io.trireme.protection.archive.ArchiveRoutes;
 import io.trireme.protection.archive.ArchiveSource;
 import io.trireme.protection.archive.Replay;
 import io.trireme.protection.archive.RestoreTarget;
+import io.trireme.server.Server;
 import io.trireme.store.KeyValue;
 import io.trireme.store.LeaseId;
 import io.trireme.store.backup.BackupReader;
@@ -210,14 +211,14 @@ final class ArchiveIT {
         return command.out + "\n" + command.err;
     }
 
-    record Server(ControlPlane plane, HttpClient http, String address) implements AutoCloseable {
+    record Server(Server plane, HttpClient http, String address) implements AutoCloseable {
         static Server start(LocalCluster cluster) throws IOException {
             cluster.processes().register("server-1", ProcessHandle.current());
             var admin = cluster.admin();
             var config = cluster.configuration("server-1");
             var server =
                     new Server(
-                            ControlPlane.open(config, InstantSource.system(), new SecureRandom()),
+                            Server.open(config, InstantSource.system(), new SecureRandom()),
                             HttpClient.newBuilder()
                                     .sslContext(
                                             TlsContexts.mutual(

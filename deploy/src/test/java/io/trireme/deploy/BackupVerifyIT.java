@@ -19,6 +19,7 @@ import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.machine.cluster.LocalSettings;
 import io.trireme.protection.archive.ArchiveSource;
 import io.trireme.protection.backup.RestorePoint;
+import io.trireme.server.Server;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -71,7 +72,7 @@ final class BackupVerifyIT {
         key = Files.copy(RecoveryKey.file(config.pkiDir()), site.resolve("key"));
         var admin = cluster.admin();
         var tls = TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
-        try (var _ = ControlPlane.open(config, InstantSource.system(), new SecureRandom());
+        try (var _ = Server.open(config, InstantSource.system(), new SecureRandom());
                 var api =
                         new HttpTransport(
                                 HttpTransportConfig.of(

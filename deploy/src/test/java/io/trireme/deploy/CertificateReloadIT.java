@@ -12,6 +12,7 @@ import io.trireme.config.ServerConfig;
 import io.trireme.config.pki.ClusterPki;
 import io.trireme.config.pki.Credential;
 import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.server.Server;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,7 +44,7 @@ final class CertificateReloadIT {
                         config.raftBind(),
                         config.certificates().get(2),
                         config.etcd().orElseThrow().bind());
-        try (var _ = ControlPlane.open(config, InstantSource.system(), new SecureRandom());
+        try (var _ = Server.open(config, InstantSource.system(), new SecureRandom());
                 var open = connect(api, config.apiBind())) {
             assertEquals("HTTP/1.1 200 OK", livez(open));
             var command = new CommandRun();

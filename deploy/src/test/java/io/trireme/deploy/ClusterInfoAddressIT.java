@@ -10,6 +10,7 @@ import io.trireme.config.ServerConfig;
 import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.operations.join.JoinClient;
 import io.trireme.operations.join.JoinObjects;
+import io.trireme.server.Server;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,8 +58,8 @@ final class ClusterInfoAddressIT {
         }
     }
 
-    private static ControlPlane open(ServerConfig config) throws IOException {
-        return ControlPlane.open(config, InstantSource.system(), new SecureRandom());
+    private static Server open(ServerConfig config) throws IOException {
+        return Server.open(config, InstantSource.system(), new SecureRandom());
     }
 
     private static JoinClient connect(ServerConfig config) throws IOException {

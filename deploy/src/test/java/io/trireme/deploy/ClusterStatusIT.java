@@ -28,6 +28,7 @@ import io.trireme.operations.upgrade.Build;
 import io.trireme.operations.upgrade.PackageFormat;
 import io.trireme.operations.upgrade.PackageInfo;
 import io.trireme.operations.upgrade.UpgradeClient;
+import io.trireme.server.Server;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -61,7 +62,7 @@ final class ClusterStatusIT {
 
     @TempDir private Path directory;
     private LocalCluster cluster;
-    private final Map<String, ControlPlane> servers = new TreeMap<>();
+    private final Map<String, Server> servers = new TreeMap<>();
     private final Map<String, HttpTransport> clients = new TreeMap<>();
 
     /** The lines of a watch so far, and its end. */
@@ -77,7 +78,7 @@ final class ClusterStatusIT {
     @AfterEach
     void stop() {
         clients.values().forEach(HttpTransport::close);
-        servers.values().forEach(ControlPlane::close);
+        servers.values().forEach(Server::close);
     }
 
     @Test
@@ -284,7 +285,7 @@ final class ClusterStatusIT {
 
     private void start(String name) throws IOException {
         var config = cluster.configuration(name, "--backup-dir=" + directory.resolve("backups"));
-        servers.put(name, ControlPlane.open(config, InstantSource.system(), new SecureRandom()));
+        servers.put(name, Server.open(config, InstantSource.system(), new SecureRandom()));
         var admin = cluster.admin();
         var tls = TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
         clients.computeIfAbsent(

@@ -194,13 +194,12 @@ final class EncryptionIT {
         return found;
     }
 
-    private static ControlPlane open(LocalCluster cluster) throws IOException {
-        return ControlPlane.open(
+    private static Server open(LocalCluster cluster) throws IOException {
+        return Server.open(
                 cluster.configuration("server-1"), InstantSource.system(), new SecureRandom());
     }
 
-    private record Server(ControlPlane plane, HttpClient http, String address)
-            implements AutoCloseable {
+    private record Server(Server plane, HttpClient http, String address) implements AutoCloseable {
         static Server start(Path directory) throws IOException {
             return start(LocalCluster.forThisProcess(directory, 1));
         }

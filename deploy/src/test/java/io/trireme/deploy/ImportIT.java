@@ -16,6 +16,7 @@ import io.trireme.api.io.SslContexts;
 import io.trireme.api.text.Sha256;
 import io.trireme.common.pem.Pem;
 import io.trireme.config.ServerConfig;
+import io.trireme.server.Server;
 import io.trireme.store.etcd.KeyDownload;
 
 import org.junit.jupiter.api.AfterAll;
@@ -250,7 +251,7 @@ final class ImportIT {
                         Pem.certificates(tls("client-admin.crt")),
                         Pem.privateKey(tls("client-admin.key")));
         String api = "https://" + config.apiBind() + "/api/v1/";
-        try (var _ = ControlPlane.open(config, InstantSource.system(), new SecureRandom());
+        try (var _ = Server.open(config, InstantSource.system(), new SecureRandom());
                 var admin = client(certificate);
                 var pod = client()) {
             await().atMost(Duration.ofMinutes(2))

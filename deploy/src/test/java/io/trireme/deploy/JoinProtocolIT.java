@@ -30,6 +30,7 @@ import io.trireme.operations.join.JoinApi;
 import io.trireme.operations.join.JoinClient;
 import io.trireme.operations.join.JoinProof;
 import io.trireme.operations.join.JoinToken;
+import io.trireme.server.Server;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -61,7 +62,7 @@ final class JoinProtocolIT {
     @TempDir static Path folder;
 
     private static ServerConfig config;
-    private static ControlPlane server;
+    private static Server server;
     private static JoinClient admin;
     private static JoinClient stranger;
 
@@ -69,7 +70,7 @@ final class JoinProtocolIT {
     static void start() throws Exception {
         config = LocalCluster.forThisProcess(folder, 1).configuration("server-1");
 
-        server = ControlPlane.open(config, InstantSource.system(), new SecureRandom());
+        server = Server.open(config, InstantSource.system(), new SecureRandom());
         var urls = List.of(JoinClient.url(config.apiBind()));
         admin = JoinClient.asAdmin(urls, config.pkiDir());
         await().atMost(LIMIT).ignoreExceptions().untilAsserted(admin::requireReady);
@@ -205,9 +206,7 @@ final class JoinProtocolIT {
         var thrown =
                 assertThrows(
                         ConfigException.class,
-                        () ->
-                                ControlPlane.open(
-                                        lostDisk, InstantSource.system(), new SecureRandom()));
+                        () -> Server.open(lostDisk, InstantSource.system(), new SecureRandom()));
         assertTrue(thrown.getMessage().contains("would create a second one"), thrown::getMessage);
     }
 

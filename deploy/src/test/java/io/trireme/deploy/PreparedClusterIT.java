@@ -22,6 +22,7 @@ import io.trireme.operations.join.ClusterTokens;
 import io.trireme.operations.join.JoinApi;
 import io.trireme.operations.join.JoinClient;
 import io.trireme.operations.join.JoinToken;
+import io.trireme.server.Server;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -52,7 +53,7 @@ final class PreparedClusterIT {
 
     private volatile Duration elapsed = Duration.ZERO;
     private ServerConfig config;
-    private ControlPlane server;
+    private Server server;
     private URI url;
 
     @AfterEach
@@ -113,7 +114,7 @@ final class PreparedClusterIT {
         Path cluster = directory.resolve("cluster");
         secrets.createCa(cluster.resolve("pki"), Instant.now());
         config = LocalCluster.forThisProcess(cluster, 1).configuration("server-1");
-        server = ControlPlane.open(config, () -> Instant.now().plus(elapsed), new SecureRandom());
+        server = Server.open(config, () -> Instant.now().plus(elapsed), new SecureRandom());
         url = JoinClient.url(config.apiBind());
         try (var admin = JoinClient.asAdmin(List.of(url), config.pkiDir())) {
             await().atMost(LIMIT).ignoreExceptions().untilAsserted(admin::requireReady);

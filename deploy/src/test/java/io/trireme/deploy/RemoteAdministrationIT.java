@@ -22,6 +22,7 @@ import io.trireme.operations.rotation.CredentialRoute;
 import io.trireme.protection.backup.RestorePoint;
 import io.trireme.protection.history.HistoryClient;
 import io.trireme.protection.history.HistoryRoutes;
+import io.trireme.server.Server;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -54,7 +55,7 @@ final class RemoteAdministrationIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final List<String> NAMES = List.of("server-1", "server-2", "server-3");
     private static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
-    private static final List<ControlPlane> servers = new ArrayList<>();
+    private static final List<Server> servers = new ArrayList<>();
 
     @TempDir private static Path directory;
     private static LocalCluster cluster;
@@ -78,7 +79,7 @@ final class RemoteAdministrationIT {
 
     @AfterAll
     static void stop() throws IOException {
-        servers.forEach(ControlPlane::close);
+        servers.forEach(Server::close);
         balancer.close();
     }
 
@@ -247,8 +248,8 @@ final class RemoteAdministrationIT {
         }
     }
 
-    private static ControlPlane open(String name, String... settings) throws IOException {
-        return ControlPlane.open(
+    private static Server open(String name, String... settings) throws IOException {
+        return Server.open(
                 cluster.configuration(name, settings), InstantSource.system(), new SecureRandom());
     }
 

@@ -8,6 +8,7 @@ import io.trireme.common.pem.Pem;
 import io.trireme.config.pki.EncryptionKey;
 import io.trireme.machine.cluster.ClusterProcesses;
 import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.server.Server;
 
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
@@ -48,7 +49,7 @@ final class SavedPkiIT {
                 Files.readString(config.raftKey(), StandardCharsets.UTF_16)
                         .contains("BEGIN EC PRIVATE KEY"));
 
-        try (var _ = ControlPlane.open(config, InstantSource.system(), new SecureRandom())) {
+        try (var _ = Server.open(config, InstantSource.system(), new SecureRandom())) {
             await().atMost(Duration.ofMinutes(2))
                     .until(() -> new CommandRun().run("status", "--dir=" + directory) == 0);
             assertEquals(

@@ -10,6 +10,7 @@ import io.trireme.common.ports.FreePorts;
 import io.trireme.config.HostPort;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.pki.ClusterPki;
+import io.trireme.server.Server;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -109,8 +110,8 @@ final class ServerStartIT {
         return folder.resolve("data");
     }
 
-    private static ControlPlane open(Path home) throws IOException {
-        return ControlPlane.open(
+    private static Server open(Path home) throws IOException {
+        return Server.open(
                 ServerConfig.load(home.resolve("server.yaml"), List.of()),
                 InstantSource.system(),
                 new SecureRandom());

@@ -14,6 +14,7 @@ import io.trireme.controllers.ControllerManagerConfig;
 import io.trireme.election.Leadership;
 import io.trireme.election.TakeoverCause;
 import io.trireme.machine.cluster.LocalCluster;
+import io.trireme.server.Server;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,7 @@ final class SilentLeaderIT {
     private static final String NAMESPACE = ControllerManagerConfig.LEASE_NAMESPACE;
     private static final String LEASE = ControllerManagerConfig.LEASE_NAME;
 
-    private final List<ControlPlane> servers = new ArrayList<>();
+    private final List<Server> servers = new ArrayList<>();
     private TcpForwarder link;
 
     @AfterEach
@@ -89,7 +90,7 @@ final class SilentLeaderIT {
     }
 
     private void open(ServerConfig config) throws IOException {
-        servers.add(ControlPlane.open(config, InstantSource.system(), new SecureRandom()));
+        servers.add(Server.open(config, InstantSource.system(), new SecureRandom()));
     }
 
     /** A free Lease goes to server-1 once it is a candidate; waits until it has renewed it. */

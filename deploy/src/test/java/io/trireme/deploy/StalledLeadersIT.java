@@ -17,6 +17,7 @@ import io.trireme.operations.status.ClusterStatus;
 import io.trireme.operations.status.StatusReader;
 import io.trireme.operations.status.StatusSummary;
 import io.trireme.operations.status.StatusTable;
+import io.trireme.server.Server;
 
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
@@ -67,7 +68,7 @@ final class StalledLeadersIT {
         var admin = cluster.admin();
         var tls = TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
         var address = URI.create("https://" + config.ownApi());
-        try (var _ = ControlPlane.open(config, InstantSource.system(), new SecureRandom());
+        try (var _ = Server.open(config, InstantSource.system(), new SecureRandom());
                 var api = new HttpTransport(HttpTransportConfig.of(List.of(address), tls));
                 var status =
                         StatusReader.of(

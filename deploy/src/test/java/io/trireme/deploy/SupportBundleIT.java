@@ -18,6 +18,7 @@ import io.trireme.machine.support.Bundles;
 import io.trireme.machine.support.SupportBundle;
 import io.trireme.operations.join.ClusterTokens;
 import io.trireme.operations.join.JoinClient;
+import io.trireme.server.Server;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,8 +52,8 @@ final class SupportBundleIT {
 
     @TempDir Path root;
 
-    private static ControlPlane open(ServerConfig config) throws IOException {
-        return ControlPlane.open(config, InstantSource.system(), new SecureRandom());
+    private static Server open(ServerConfig config) throws IOException {
+        return Server.open(config, InstantSource.system(), new SecureRandom());
     }
 
     private Map<String, String> bundle(String... options) throws IOException {

@@ -13,6 +13,7 @@ import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.protection.history.HistoryClient;
 import io.trireme.protection.history.HistoryRoutes;
 import io.trireme.protection.history.UndeletePlan;
+import io.trireme.server.Server;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,7 +38,7 @@ final class UndeleteAcrossArchivesIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
 
-    private final Map<Integer, ControlPlane> servers = new HashMap<>();
+    private final Map<Integer, Server> servers = new HashMap<>();
     private LocalCluster cluster;
 
     @BeforeEach
@@ -53,7 +54,7 @@ final class UndeleteAcrossArchivesIT {
 
     @AfterEach
     void stop() {
-        servers.values().forEach(ControlPlane::close);
+        servers.values().forEach(Server::close);
     }
 
     @Test
@@ -121,7 +122,7 @@ final class UndeleteAcrossArchivesIT {
                         "server-" + server,
                         "--archive-retention=" + archiveRetention,
                         "--auto-compaction-retention=5s");
-        servers.put(server, ControlPlane.open(config, InstantSource.system(), new SecureRandom()));
+        servers.put(server, Server.open(config, InstantSource.system(), new SecureRandom()));
     }
 
     private void awaitStatus(int server, String target, int status) {

@@ -13,7 +13,6 @@ import java.util.Set;
 public record AdmissionSettings(Optional<Path> file, boolean alwaysPullImages) {
     public static final String FILE = "admission-control-config-file";
     public static final String PLUGINS = "enable-admission-plugins";
-    static final AdmissionSettings DEFAULT = new AdmissionSettings(Optional.empty(), false);
     public static final String ALWAYS_PULL_IMAGES = "AlwaysPullImages";
 
     /**

@@ -31,22 +31,6 @@ public record ArchiveSettings(
     private static final Duration MAX = Duration.ofDays(3650);
     private static final Duration UPLOAD_INTERVAL = Duration.ofMillis(1500);
 
-    /** The constructor of 0.3.0, with the default upload interval. */
-    public ArchiveSettings(
-            Duration retention,
-            long sizeBytesMax,
-            Optional<ArchiveUrl> offSite,
-            Duration offSiteRetention,
-            Duration rehearsalInterval) {
-        this(
-                retention,
-                sizeBytesMax,
-                offSite,
-                offSiteRetention,
-                UPLOAD_INTERVAL,
-                rehearsalInterval);
-    }
-
     static ArchiveSettings load(Settings settings) {
         long sizeBytesDefault = Math.max(4L << 30, 2 * SpaceSettings.load(settings).quotaBytes());
         var loaded =

@@ -70,15 +70,6 @@ public record BackupSettings(
                 || Files.isWritable(Files.exists(directory) ? directory : directory.getParent());
     }
 
-    static BackupSettings off(Path dataDir) {
-        return new BackupSettings(
-                dataDir.toAbsolutePath().resolveSibling("backups"),
-                false,
-                Duration.ZERO,
-                RETENTION_DEFAULT,
-                Collections.emptySortedMap());
-    }
-
     static BackupSettings load(Settings settings) {
         Path data = settings.requirePath("data-dir").toAbsolutePath().normalize();
         boolean explicit = settings.findText("backup-dir").isPresent();

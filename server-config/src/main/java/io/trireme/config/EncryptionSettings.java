@@ -13,8 +13,6 @@ public record EncryptionSettings(Optional<Path> providerConfig, boolean allowMis
     public static final String PROVIDER_CONFIG = "encryption-provider-config";
     public static final String ALLOW_MISSING_KEYS = "encryption-allow-missing-keys";
 
-    static final EncryptionSettings DEFAULT = new EncryptionSettings(Optional.empty(), false);
-
     static EncryptionSettings load(Settings settings) {
         return new EncryptionSettings(
                 settings.findPath(PROVIDER_CONFIG), settings.flag(ALLOW_MISSING_KEYS));

@@ -10,7 +10,6 @@ import java.util.Optional;
  * @param file a KubeSchedulerConfiguration; empty for the default profile
  */
 public record SchedulerSettings(boolean enabled, Optional<Path> file) {
-    public static final SchedulerSettings DEFAULT = new SchedulerSettings(true, Optional.empty());
 
     public SchedulerSettings {
         if (!enabled && file.isPresent()) {

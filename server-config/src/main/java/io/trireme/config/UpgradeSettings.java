@@ -12,8 +12,6 @@ public record UpgradeSettings(Optional<Duration> finishAfter) {
     private static final String KEY = "upgrade-finish-after";
     private static final Duration DELAY = Duration.ofMinutes(10);
 
-    static final UpgradeSettings DEFAULT = new UpgradeSettings(Optional.of(DELAY));
-
     static UpgradeSettings load(Settings settings) {
         if (settings.findText(KEY).filter("never"::equals).isPresent()) {
             return new UpgradeSettings(Optional.empty());

@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 public record VirtualIpSettings(Optional<IpAddress> ip, boolean loadBalanced) {
     public static final String KEY = "api-virtual-ip";
     public static final String LOAD_BALANCED = "api-load-balanced";
-    static final VirtualIpSettings NONE = new VirtualIpSettings(Optional.empty());
 
     /** Without a load balancer. */
     public VirtualIpSettings(Optional<IpAddress> ip) {

@@ -20,8 +20,6 @@ import java.util.TreeMap;
  * Level 6: the documented upgrade, one server at a time. The report says if the version changed.
  */
 final class RollingUpgrade implements Scenario {
-    /** The first release does not report versions. */
-    private static final int FIRST_VERSION = 1;
 
     @Override
     public String name() {
@@ -72,7 +70,7 @@ final class RollingUpgrade implements Scenario {
                 throw new NotRunException(
                         "the upgrade had no visible effect: " + server + " was not restarted");
             }
-            supported = Math.min(supported, status.path("version").asInt(FIRST_VERSION));
+            supported = Math.min(supported, status.required("version").asInt());
         }
         int after = supported;
         String leader = context.leader(Role.STORE);
@@ -106,7 +104,7 @@ final class RollingUpgrade implements Scenario {
 
     private static int clusterVersion(ScenarioContext context, String server)
             throws InterruptedException {
-        return status(context, server).path("clusterVersion").asInt(FIRST_VERSION);
+        return status(context, server).required("clusterVersion").asInt();
     }
 
     private static JsonNode status(ScenarioContext context, String server)

@@ -72,13 +72,11 @@ public final class ClusterApi implements AutoCloseable {
         }
     }
 
-    /** A server's report on all servers; empty if it gives none within 2 s, or is too old to. */
+    /** A server's report on all servers; empty if it gives none within 2 s. */
     public Optional<StatusReport> findReport(String server) throws InterruptedException {
         try {
             ApiResponse response = statusClients.get(server).call(ApiCall.get(CLUSTER));
-            return response.status() == 404
-                    ? Optional.empty()
-                    : Optional.of(StatusReport.parse(document(response, CLUSTER)));
+            return Optional.of(StatusReport.parse(document(response, CLUSTER)));
         } catch (ApiUnreachableException _) {
             return Optional.empty();
         }

@@ -282,13 +282,13 @@ public final class LocalTarget implements Target {
     @Override
     public Optional<Runnable> findUpgrade() {
         String build = launcher.script().getParent().toString();
-        return startedByOldBuild && runsOperations()
+        return startedByOldBuild
                 ? Optional.of(() ->
                         launcher.run(directory, "upgrade apply", build, "--yes").requireSuccess())
                 : Optional.empty();
     }
 
-    /** Releases before 0.3.0 do not, and are upgraded by hand. */
+    /** Whether the cluster would accept a rolling restart now. */
     private boolean runsOperations() {
         return launcher.run(directory, "restart", "--only=servers", "--dry-run").code() == 0;
     }

@@ -38,7 +38,7 @@ public final class Prompt {
     }
 
     /**
-     * Asks only on a terminal, so that scripts written for earlier releases keep working.
+     * Asks only on a terminal, so that a script needs no {@code --yes}.
      *
      * @throws IOException if the operator declines
      */

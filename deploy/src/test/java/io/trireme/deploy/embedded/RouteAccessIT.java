@@ -16,7 +16,6 @@ import io.trireme.client.tls.TlsContexts;
 import io.trireme.config.HostPort;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.pki.ClusterPki;
-import io.trireme.deploy.ControlPlane;
 import io.trireme.operations.join.JoinObjects;
 import io.trireme.protection.backup.RestorePoint;
 import io.trireme.server.Server;
@@ -173,7 +172,7 @@ final class RouteAccessIT {
                         RestorePoint.class,
                         JoinObjects.class,
                         Server.class,
-                        ControlPlane.class)) {
+                        Server.class)) {
             var location =
                     Path.of(ofModule.getProtectionDomain().getCodeSource().getLocation().toURI());
             if (Files.isDirectory(location)) {

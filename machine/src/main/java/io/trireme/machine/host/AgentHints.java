@@ -7,9 +7,6 @@ import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.InformerOptions;
 import io.trireme.client.informer.SharedInformers;
 import io.trireme.config.admin.RejectedException;
-import io.trireme.machine.install.InstalledServices;
-import io.trireme.machine.install.MachineFiles;
-import io.trireme.node.linux.Commands;
 import io.trireme.operations.OperationRoutes;
 import io.trireme.operations.RunnerStarter;
 import io.trireme.operations.TaskNotifier;
@@ -21,8 +18,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -47,28 +42,6 @@ public final class AgentHints implements EventHandler<Node> {
         informers
                 .informer(Node.class, InformerOptions.fields("metadata.name=" + node))
                 .addHandler(new AgentHints(node, client, dataDirectory));
-        MachineFiles files = MachineFiles.SYSTEM;
-        if (files.isInstalled()
-                && dataDirectory.equals(files.agentData())
-                && files.hasSystemd()
-                && !files.isRunnerEnabled()
-                && !files.isRunnerMasked()) {
-            Thread.ofVirtual().name("operation-units").start(AgentHints::enableUnits);
-        }
-    }
-
-    /**
-     * An earlier release has set the machine up, and a tarball has no script that would add them.
-     */
-    private static void enableUnits() {
-        var command = List.of(InstalledServices.launcher().toString(), "operation", "enable");
-        try {
-            var _ = new Commands().run(command, "", Duration.ofMinutes(2));
-        } catch (RuntimeException e) {
-            log.atWarn().addKeyValue("reason", e.getMessage()).log("cannot enable operations");
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     @Override

@@ -57,7 +57,7 @@ public final class RunnerStarters {
                     throw new RejectedException(
                             "its unit trireme-operation.path is not enabled; run there: sudo trireme operation enable");
                 }
-                writeTriggers();
+                writeTrigger();
             } else if (standard && files.isInstalled()) {
                 spawn();
             } else {
@@ -66,13 +66,14 @@ public final class RunnerStarters {
             }
         }
 
-        /** During an upgrade, or if it was edited, either unit may still be that of 0.3.0. */
-        private void writeTriggers() throws IOException {
-            if (Files.isDirectory(files.trigger(caller).getParent())) {
-                Files.writeString(files.trigger(caller), "");
+        private void writeTrigger() throws IOException {
+            Path trigger = files.trigger(caller);
+            if (!Files.isDirectory(trigger.getParent())) {
+                throw new RejectedException(
+                        "its unit %s lacks RuntimeDirectory=%s; add that line, and restart it"
+                                .formatted(caller.unit(), trigger.getParent().getFileName()));
             }
-            Files.writeString(
-                    caller == Service.SERVER ? files.serverTrigger() : files.agentTrigger(), "");
+            Files.writeString(trigger, "");
         }
 
         private void spawn() throws IOException {

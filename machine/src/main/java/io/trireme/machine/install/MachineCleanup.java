@@ -40,7 +40,8 @@ record MachineCleanup(MachineFiles files, Services services, Consumer<String> pr
         Files.deleteIfExists(SettingsCopy.trialLink(files.serverConfig()));
         MachineFiles.delete(files.runnerState());
         MachineFiles.delete(files.serverState().resolve("packages"));
-        Files.deleteIfExists(files.serverTrigger());
+        // A server of release 0.4.0 leaves this empty file.
+        Files.deleteIfExists(files.serverState().resolve("run-tasks"));
         deleteLogs();
         MachineFiles.delete(files.importWork());
         Files.delete(files.installRecord());

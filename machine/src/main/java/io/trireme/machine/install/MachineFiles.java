@@ -133,15 +133,6 @@ public record MachineFiles(Path root) {
         return root.resolve("run/trireme-" + service.command() + "/run-tasks");
     }
 
-    /** The trigger that the units of 0.3.0 watch. */
-    public Path serverTrigger() {
-        return serverState().resolve("run-tasks");
-    }
-
-    public Path agentTrigger() {
-        return agentData().resolve("run-tasks");
-    }
-
     public boolean isRunnerEnabled() {
         Path wanted = root.resolve("etc/systemd/system/multi-user.target.wants");
         return Files.exists(wanted.resolve(SystemdServices.RUNNER_PATH)) && !isRunnerMasked();

@@ -195,7 +195,7 @@ final class LocalNode {
                         "--cluster-dns=" + AddressPlan.DNS_SERVICE));
     }
 
-    /** The agents of earlier releases would reject {@code --registry-config}. */
+    /** Links the cluster's registries.yaml to the path where an agent reads it by default. */
     private void linkRegistryConfig() throws IOException {
         Path link = namespaces().file("/etc/trireme/registries.yaml");
         if (Files.notExists(link, LinkOption.NOFOLLOW_LINKS)) {

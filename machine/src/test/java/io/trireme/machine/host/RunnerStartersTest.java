@@ -34,7 +34,6 @@ final class RunnerStartersTest {
         units = root.resolve("etc/systemd/system");
         Files.createDirectories(units.resolve("multi-user.target.wants"));
         Files.createDirectories(root.resolve("run/systemd/system"));
-        Files.createDirectories(files.serverTrigger().getParent());
     }
 
     private void start(boolean standard) throws IOException {
@@ -44,16 +43,14 @@ final class RunnerStartersTest {
     private void assertDeclines(boolean standard, String text) {
         String message = assertThrows(RejectedException.class, () -> start(standard)).getMessage();
         assertTrue(message.contains(text), message);
-        assertFalse(Files.exists(files.serverTrigger()));
+        assertFalse(Files.exists(files.trigger(Service.SERVER)));
     }
 
     @Test
     void serverWritesAnEmptyTrigger() throws IOException {
         Files.createFile(units.resolve("multi-user.target.wants").resolve(UNIT));
 
-        start(true);
-
-        assertEquals(0, Files.size(files.serverTrigger()));
+        assertDeclines(true, "lacks RuntimeDirectory=trireme-server");
 
         Files.createDirectories(files.trigger(Service.SERVER).getParent());
         start(true);
@@ -93,8 +90,6 @@ final class RunnerStartersTest {
         Path resume = RunnerFiles.of(system).resume();
         var lines = Files.readAllLines(Path.of("../deploy/three-nodes", UNIT));
 
-        assertTrue(lines.contains("PathChanged=" + system.serverTrigger()));
-        assertTrue(lines.contains("PathChanged=" + system.agentTrigger()));
         for (Service service : Service.values()) {
             Path trigger = system.trigger(service);
             assertTrue(lines.contains("PathChanged=" + trigger));

@@ -216,7 +216,10 @@ final class MachineSetupTest {
                         new TreeMap<>(Map.of("cluster-id", "id", "service-cidr", "10.1.0.0/16")),
                         new TreeMap<>(Map.of("b", "192.0.2.12:2380")),
                         List.of(),
-                        8443);
+                        8443,
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of());
         var settings =
                 ServerSettings.joining(
                         new MachineFiles(root), spec("192.0.2.11", Map.of()), cluster);

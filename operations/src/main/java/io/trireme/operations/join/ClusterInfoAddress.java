@@ -89,7 +89,10 @@ public record ClusterInfoAddress(
         }
     }
 
-    /** Data of 0.3.0 has no annotation. A working balancer's name is in every certificate. */
+    /**
+     * Decides for stored data without the annotation. A working balancer's name is in every
+     * certificate.
+     */
     private boolean isUncertified(HostPort address) throws IOException {
         return !Issued.read(config.apiCertificate()).covers(address.host());
     }

@@ -54,25 +54,19 @@ public final class JoinApi {
     /**
      * @param timeMillis the server's clock
      * @param allowedDestination whether the server may connect to the machine's kubelet
-     * @param nodeExists whether a Node has the machine's name; older servers omit it
-     * @param build the id of the server's build; empty from an older server or a checkout
-     * @param ranges the settings {@code cluster-cidr} and {@code service-cidr}; older servers omit
-     *     them
+     * @param nodeExists whether a Node has the machine's name
+     * @param build the id of the server's build; empty from a checkout
+     * @param ranges the settings {@code cluster-cidr} and {@code service-cidr}; a server of 0.4.0
+     *     omits them
      */
     public record Checked(
             long timeMillis,
             boolean allowedDestination,
-            Boolean nodeExists,
+            boolean nodeExists,
             String build,
             Map<String, String> ranges) {
         public Checked {
-            nodeExists = Boolean.TRUE.equals(nodeExists);
-            build = Objects.requireNonNullElse(build, "");
             ranges = Objects.requireNonNullElse(ranges, Map.of());
-        }
-
-        public Checked(long timeMillis, boolean allowedDestination) {
-            this(timeMillis, allowedDestination, false, "", Map.of());
         }
     }
 
@@ -83,7 +77,7 @@ public final class JoinApi {
      * @param members the Raft peer addresses by name
      * @param names the names and addresses that every API server's certificate has
      * @param restoredFiles the files of server.yaml that came from a backup
-     * @param retiredKeys the recovery keys of earlier backups; older servers omit them
+     * @param retiredKeys the recovery keys of earlier backups; a server of 0.4.0 omits them
      */
     public record ServerSetup(
             SortedMap<String, String> secrets,
@@ -96,23 +90,6 @@ public final class JoinApi {
             List<RetiredKey> retiredKeys) {
         public ServerSetup {
             retiredKeys = Objects.requireNonNullElse(retiredKeys, List.of());
-        }
-
-        public ServerSetup(
-                SortedMap<String, String> secrets,
-                SortedMap<String, String> settings,
-                SortedMap<String, String> members,
-                List<String> names,
-                int apiPort) {
-            this(
-                    secrets,
-                    settings,
-                    members,
-                    names,
-                    apiPort,
-                    Optional.empty(),
-                    Optional.empty(),
-                    List.of());
         }
 
         @Override

@@ -151,7 +151,7 @@ public final class JoinClient implements AutoCloseable {
         return JoinApi.JSON.readTree(api.send(ApiCall.get("/trireme/v1/members"))).path("members");
     }
 
-    /** Empty if the server does not tell, as one of release 0.3.0. */
+    /** Empty if the server responds with an error. */
     public Optional<String> findClusterId() throws InterruptedException {
         try {
             return JoinApi.JSON

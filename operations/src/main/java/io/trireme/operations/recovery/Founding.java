@@ -42,7 +42,7 @@ public record Founding(ServerConfig config) {
         }
     }
 
-    /** Older releases wrote no record, and pki-dir may be read-only, so other traces count too. */
+    /** The record may be missing, as in a read-only pki-dir, so other traces count too. */
     public boolean hasHappened() {
         return (Files.exists(file()) ? isRecorded() : Files.exists(PeerMarker.file(config)))
                 || hasBackups();

@@ -5,13 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.Map;
 
 final class JoinApiTest {
     @Test
     void checkResponseOfAnotherReleaseIsRead() {
-        String json = "{\"timeMillis\":1,\"allowedDestination\":true,\"unknown\":1}";
+        String json =
+                "{\"timeMillis\":1,\"allowedDestination\":true,\"nodeExists\":false,\"build\":\"b\",\"unknown\":1}";
         assertEquals(
-                new JoinApi.Checked(1, true), JoinApi.JSON.readValue(json, JoinApi.Checked.class));
+                new JoinApi.Checked(1, true, false, "b", Map.of()),
+                JoinApi.JSON.readValue(json, JoinApi.Checked.class));
     }
 
     @Test

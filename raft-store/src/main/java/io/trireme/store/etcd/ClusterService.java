@@ -121,7 +121,6 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 });
     }
 
-    /** Only our own client makes dry runs, so their errors need not be etcd's. */
     private Changed changed(MembershipOutcome outcome) {
         return switch (outcome) {
             case Changed done -> done;

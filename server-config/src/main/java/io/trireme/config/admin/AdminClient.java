@@ -117,7 +117,7 @@ public final class AdminClient implements ApiTransport {
         return new ApiCall("POST", target, headers, JsonMapper.shared().writeValueAsBytes(body));
     }
 
-    static <T> T read(ApiResponse response, Class<T> type) throws IOException {
+    private static <T> T read(ApiResponse response, Class<T> type) throws IOException {
         try {
             return JsonMapper.shared().readValue(response.body(), type);
         } catch (JacksonException e) {

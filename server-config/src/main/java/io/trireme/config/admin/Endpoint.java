@@ -20,14 +20,7 @@ import javax.net.ssl.SSLContext;
  * @param servers tried in this order
  * @param forwardTo the server to which those addresses must forward each request
  */
-public record Endpoint(List<URI> servers, Credentials credentials, Optional<Peer> forwardTo) {
-    /**
-     * One server.
-     *
-     * @param address its own, which is called if the server that receives a request cannot forward
-     *     it
-     */
-    public record Peer(String name, URI address) {}
+public record Endpoint(List<URI> servers, Credentials credentials, Optional<String> forwardTo) {
 
     public static Endpoint of(List<URI> servers, SSLContext tls) {
         return new Endpoint(servers, Credentials.of(tls), Optional.empty());

@@ -36,7 +36,7 @@ public sealed class ErrorResponseException extends IOException permits ClientErr
     }
 
     /** Whether the server lacks the route, and not an object that the request names. */
-    public boolean isUnknownRoute() {
+    private boolean isUnknownRoute() {
         return code() == 404
                 && (reason().isEmpty()
                         || status.message().equals(ApiStatus.unknownResource().message())
@@ -48,7 +48,7 @@ public sealed class ErrorResponseException extends IOException permits ClientErr
     @Override
     public String getMessage() {
         return isUnknownRoute()
-                ? "the server's build is too old for this; upgrade it by hand first"
+                ? "the server's build is too old for this; upgrade it first"
                 : status.message();
     }
 }

@@ -1,7 +1,5 @@
 package io.trireme.config.admin;
 
-import io.trireme.client.ApiCall;
-import io.trireme.client.ApiResponse;
 import io.trireme.config.ConfigException;
 import io.trireme.config.HostPort;
 
@@ -66,8 +64,7 @@ public final class RemoteCluster implements AdminClient.Connector, ServerDiscove
         return known;
     }
 
-    private List<Server> learn(ApiResponse response) throws IOException {
-        JsonNode cluster = AdminClient.read(response, JsonNode.class);
+    private List<Server> learn(JsonNode cluster) {
         HostPort entry = HostPort.parse(named.servers().getFirst().toString()).orElseThrow();
         var apis = new TreeMap<String, HostPort>();
         var reported = new ArrayList<HostPort>();
@@ -99,31 +96,23 @@ public final class RemoteCluster implements AdminClient.Connector, ServerDiscove
         }
         var servers = new ArrayList<Server>();
         apis.forEach((name, api) -> {
-            var peer = new Endpoint.Peer(name, api.url());
-            // Servers of 0.3.0 do not forward, so each must be in reach.
-            Endpoint endpoint =
-                    response.headers().containsKey(AdminClient.SERVER_HEADER)
-                            ? new Endpoint(addresses, named.credentials(), Optional.of(peer))
-                            : named.at(List.of(peer.address()));
+            var endpoint = new Endpoint(addresses, named.credentials(), Optional.of(name));
             servers.add(new Server(name, api, endpoint, Optional.empty(), ""));
         });
         return servers;
     }
 
-    private ApiResponse readCluster() throws IOException, InterruptedException {
+    private JsonNode readCluster() throws IOException, InterruptedException {
         try (var client =
                 new AdminClient(addresses.isEmpty() ? named : named.at(addresses), timeout)) {
-            return client.send(ApiCall.get("/trireme/v1/cluster"));
+            return client.get("/trireme/v1/cluster", JsonNode.class);
         } catch (ErrorResponseException e) {
             URI url = named.servers().getFirst();
             if (e.code() == 401) {
                 throw new ConfigException(url + " rejects the kubeconfig's credentials", e);
             }
             if (e.code() == 404) {
-                throw new ConfigException(
-                        url
-                                + " is not a Trireme server, or too old to be administered with a kubeconfig",
-                        e);
+                throw new ConfigException(url + " is not a Trireme server", e);
             }
             throw e;
         }

@@ -18,7 +18,6 @@ public final class ElectionSecret {
 
     private ElectionSecret() {}
 
-    /** As an HMAC key the hash equals the long key itself (RFC 2104), which older servers use. */
     public static byte[] read(Path pkiDir) throws IOException {
         Path file = ClusterPki.tokenKey(pkiDir);
         for (var block : PemBlock.all(TextFiles.read(file))) {

@@ -224,18 +224,15 @@ final class AdminClientTest {
     }
 
     @Test
-    void writeForAnotherServerBypassesOneThatCannotForward() throws Exception {
+    void writeForAnotherServerIsSentOnceToTheNamedAddress() throws Exception {
         Endpoint any = endpoint(CA, "token: t");
-        // The same server under another name stands for b.
-        String own = "localhost:" + server.getAddress().getPort();
-        var peer = new Endpoint.Peer("b", URI.create("https://" + own));
 
         assertEquals(
                 "Bearer t",
-                caller(new Endpoint(any.servers(), any.credentials(), Optional.of(peer))));
+                caller(new Endpoint(any.servers(), any.credentials(), Optional.of("b"))));
 
-        assertEquals(List.of("GET", "GET", "POST"), methods);
-        assertEquals(List.of(any.servers().getFirst().getAuthority(), own, own), hosts);
+        assertEquals(List.of("POST"), methods);
+        assertEquals(List.of(any.servers().getFirst().getAuthority()), hosts);
     }
 
     @Test
@@ -260,9 +257,7 @@ final class AdminClientTest {
                 });
         var cluster = new RemoteCluster(entry, Duration.ofMinutes(2));
 
-        assertEquals(
-                List.of(URI.create("https://127.0.0.3:1")),
-                cluster.servers().getLast().endpoint().servers());
+        assertEquals("127.0.0.3:1", cluster.servers().getLast().api().toString());
         assertEquals(List.of(url, URI.create("https://127.0.0.2:1")), cluster.find().servers());
     }
 

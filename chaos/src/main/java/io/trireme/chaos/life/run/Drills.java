@@ -10,7 +10,6 @@ import io.trireme.chaos.targets.ScratchCluster;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
@@ -20,9 +19,6 @@ final class Drills {
     private final Launcher launcher;
     private final Journal journal;
     private final Cleanup cleanup;
-
-    /** Release 0.3.0 has no {@code --drill}, and takes only one recovery key. */
-    private final boolean hasDrill;
 
     private final boolean hidesKeys;
 
@@ -36,9 +32,7 @@ final class Drills {
         this.journal = journal;
         this.cleanup = cleanup;
         Command help = launcher.command(Map.of(), "backup restore", List.of("--help"));
-        Command.Exit hidden = withoutKeys(help).run();
-        this.hidesKeys = hidden.code() == 0;
-        this.hasDrill = (hidesKeys ? hidden : help.run()).output().contains("--drill");
+        this.hidesKeys = withoutKeys(help).run().code() == 0;
         if (!hidesKeys) {
             journal.log("restores can read the cluster's encryption key: hiding it needs root");
         }
@@ -110,27 +104,12 @@ final class Drills {
                                 "--servers=1",
                                 "--nodes=0",
                                 "--port=0",
+                                "--drill",
+                                "--dir=" + scratch.directory(),
                                 "--work=" + scratch.file("")));
         options.addAll(List.of(point));
-        List<String> keys =
-                cluster.recoveryKeys().stream().map(key -> "--recovery-key=" + key).toList();
-        if (hasDrill) {
-            options.add("--drill");
-            return run(scratch, options, keys);
-        }
-        Iterator<String> each = keys.iterator();
-        Command.Exit exit;
-        do {
-            exit = run(scratch, options, List.of(each.next()));
-        } while (exit.code() != 0 && each.hasNext());
-        return exit;
-    }
-
-    private Command.Exit run(ScratchCluster scratch, List<String> options, List<String> keys) {
-        var all = new ArrayList<>(options);
-        all.addAll(keys);
-        all.add("--dir=" + scratch.directory());
-        Command restore = launcher.command(Map.of(), "backup restore", all);
+        cluster.recoveryKeys().forEach(key -> options.add("--recovery-key=" + key));
+        Command restore = launcher.command(Map.of(), "backup restore", options);
         return (hidesKeys ? withoutKeys(restore) : restore).run();
     }
 

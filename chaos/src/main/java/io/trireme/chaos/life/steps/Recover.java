@@ -8,15 +8,10 @@ import io.trireme.chaos.targets.Command;
 import io.trireme.chaos.targets.LocalMachine;
 import io.trireme.chaos.targets.Undo;
 
-import tools.jackson.databind.node.ObjectNode;
-
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -48,17 +43,12 @@ record Recover(Site site) implements Step {
     boolean recover(Terminal terminal, LocalMachine survivor)
             throws IOException, InterruptedException {
         List<LocalMachine> lost = site.cluster().serversExcept(List.of(survivor));
-        boolean inPlace = terminal.hasRecoveryCommands();
         try (var _ = Undo.all(lost, LocalMachine::switchOff);
                 var _ = survivor.stopServer()) {
-            Path backup = site.cluster().file(UUID.randomUUID() + ".backup");
             var last = new AtomicReference<Command.Exit>();
             Retries.Check command =
                     () -> {
-                        last.set(
-                                inPlace
-                                        ? terminal.typeOn(survivor, "recover --yes")
-                                        : recoverByBackup(terminal, survivor, backup));
+                        last.set(terminal.typeOn(survivor, "recover --yes"));
                         Retries.expect(
                                 Set.of(0, 70).contains(last.get().code()), last.get().describe());
                     };
@@ -84,25 +74,5 @@ record Recover(Site site) implements Step {
                 Duration.ofSeconds(30),
                 () -> site.api().requireReady(survivor));
         return true;
-    }
-
-    /** The procedure of 0.3.0, which has no command that recovers in place. */
-    private static Command.Exit recoverByBackup(
-            Terminal terminal, LocalMachine survivor, Path backup)
-            throws IOException, InterruptedException {
-        if (Files.notExists(backup)) {
-            Command.Exit exit =
-                    terminal.typeWithoutCluster(
-                            "store recover", survivor.data().toString(), "--backup=" + backup);
-            if (exit.code() != 0) {
-                return exit;
-            }
-        }
-        ObjectNode alone = survivor.configuration().put("cluster-id", UUID.randomUUID().toString());
-        alone.withObjectProperty("members").retain(survivor.name());
-        alone.withObjectProperty("etcd-members").retain(survivor.name());
-        survivor.configure(alone);
-        survivor.erase();
-        return terminal.typeOn(survivor, "backup restore", backup.toString());
     }
 }

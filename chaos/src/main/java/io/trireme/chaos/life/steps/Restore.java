@@ -44,12 +44,9 @@ record Restore(Site site) implements Step {
         String clusterId = UUID.randomUUID().toString();
         try (var _ = Undo.all(servers, LocalMachine::stopServer)) {
             List<Path> keys = site.keys().collect();
-            // Release 0.3.0 takes one key.
-            boolean severalKeys = terminal.hasRecoveryCommands();
             var arguments =
                     new ArrayList<>(List.of("--work=" + site.cluster().directory().getParent()));
-            (severalKeys ? keys : List.of(keys.getLast()))
-                    .forEach(key -> arguments.add("--recovery-key=" + key));
+            keys.forEach(key -> arguments.add("--recovery-key=" + key));
             arguments.add(site.safePoint().archive().toString());
             for (Path file : Directories.list(site.cluster().pki())) {
                 Directories.delete(file);

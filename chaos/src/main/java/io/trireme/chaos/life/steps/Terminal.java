@@ -161,16 +161,6 @@ record Terminal(
         Retries.expect(exit.code() == 0, exit.describe());
     }
 
-    /** Whether the installed build has the commands that 0.4.0 added. */
-    boolean hasRecoveryCommands() throws IOException {
-        return cluster.launcher()
-                .command(Map.of(), "secrets", List.of("--help"))
-                .run()
-                .requireSuccess()
-                .output()
-                .contains("rotate-recovery-key");
-    }
-
     private Command.Exit type(Line line) throws IOException, InterruptedException {
         Duration typed = context.now();
         var entered = new ArrayList<Running>();

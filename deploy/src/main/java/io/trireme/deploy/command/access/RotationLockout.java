@@ -3,7 +3,6 @@ package io.trireme.deploy.command.access;
 import io.trireme.api.pem.ClusterTrust;
 import io.trireme.common.pem.Pem;
 import io.trireme.config.admin.AdminClient;
-import io.trireme.config.admin.ErrorResponseException;
 import io.trireme.deploy.command.ClusterTarget;
 import io.trireme.operations.rotation.CredentialRoute;
 
@@ -39,20 +38,12 @@ final class RotationLockout {
 
     private static Optional<String> findOldCredential(ClusterTarget cluster, AdminClient client)
             throws IOException, InterruptedException {
-        try {
-            var found = client.get(CredentialRoute.PATH, CredentialRoute.Finding.class);
-            if (found.oldCertificate()) {
-                return Optional.of(
-                        "the finish revokes your kubeconfig's certificate; " + remedy(cluster));
-            }
-            return found.oldToken() ? Optional.of(OLD_TOKEN) : Optional.empty();
-        } catch (ErrorResponseException e) {
-            if (e.isUnknownRoute()) {
-                return Optional.of(
-                        "the server is too old to check whether the finish revokes your credentials; run it on a server");
-            }
-            throw e;
+        var found = client.get(CredentialRoute.PATH, CredentialRoute.Finding.class);
+        if (found.oldCertificate()) {
+            return Optional.of(
+                    "the finish revokes your kubeconfig's certificate; " + remedy(cluster));
         }
+        return found.oldToken() ? Optional.of(OLD_TOKEN) : Optional.empty();
     }
 
     /**

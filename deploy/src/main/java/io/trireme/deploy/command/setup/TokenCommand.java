@@ -162,7 +162,7 @@ public final class TokenCommand {
             return connection.print(report, report.usage());
         }
 
-        /** With the cluster's files it needs no route, which servers of 0.3.0 lack. */
+        /** With the cluster's files, the printed command names this machine's servers. */
         private TokenRoute.Created create(TokenRoute.Request request, AdminClient admin)
                 throws IOException, InterruptedException {
             ClusterTarget cluster = connection.cluster;
