@@ -18,7 +18,7 @@ public record ArchiveSettings(
         Duration offSiteRetention,
         Duration uploadInterval,
         Duration rehearsalInterval) {
-    static final ArchiveSettings OFF =
+    private static final ArchiveSettings OFF =
             new ArchiveSettings(
                     Duration.ZERO,
                     0,

@@ -29,34 +29,6 @@ public record BackupSettings(
             "this restore has no audit policy, audit webhook, OIDC, token, authorization or scheduler"
                     + " files, except those of `trireme config set`, and no --tls-san names; if the old cluster used others, set them again";
 
-    /** Settings of a configuration that names no files. */
-    public BackupSettings(
-            Path directory,
-            boolean explicit,
-            Duration interval,
-            int retention,
-            SortedMap<String, String> clusterSettings,
-            ArchiveSettings archive) {
-        this(
-                directory,
-                explicit,
-                interval,
-                retention,
-                clusterSettings,
-                Collections.emptySortedMap(),
-                archive);
-    }
-
-    /** Settings without an archive. */
-    public BackupSettings(
-            Path directory,
-            boolean explicit,
-            Duration interval,
-            int retention,
-            SortedMap<String, String> clusterSettings) {
-        this(directory, explicit, interval, retention, clusterSettings, ArchiveSettings.OFF);
-    }
-
     private static final Duration INTERVAL_DEFAULT = Duration.ofHours(6);
 
     private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);

@@ -39,15 +39,6 @@ public record ControllerSettings(
         disabled = Collections.unmodifiableSortedSet(new TreeSet<>(disabled));
     }
 
-    /** With standard node failover. */
-    public ControllerSettings(
-            SortedSet<String> disabled,
-            NodeLifecycleConfig nodeLifecycle,
-            PodGcConfig podGc,
-            AutoscalerConfig autoscaler) {
-        this(disabled, nodeLifecycle, podGc, autoscaler, NodeFailover.STANDARD);
-    }
-
     static ControllerSettings load(Settings settings) {
         var failover = NodeFailover.load(settings);
         return new ControllerSettings(

@@ -17,11 +17,6 @@ public record VirtualIpSettings(Optional<IpAddress> ip, boolean loadBalanced) {
     public static final String KEY = "api-virtual-ip";
     public static final String LOAD_BALANCED = "api-load-balanced";
 
-    /** Without a load balancer. */
-    public VirtualIpSettings(Optional<IpAddress> ip) {
-        this(ip, false);
-    }
-
     static VirtualIpSettings load(Settings settings) {
         return new VirtualIpSettings(
                 settings.findText(KEY).map(VirtualIpSettings::parse), settings.flag(LOAD_BALANCED));

@@ -42,16 +42,6 @@ public record ClusterLayout(
         nodes = List.copyOf(nodes);
     }
 
-    /** A cluster with hollow nodes. */
-    public ClusterLayout(
-            String clusterId,
-            List<Member> servers,
-            HostPort balancer,
-            List<String> nodes,
-            Path kubeconfig) {
-        this(clusterId, servers, balancer, nodes, kubeconfig, NodeRuntime.hollow, false);
-    }
-
     public boolean hasRealNodes() {
         return runtime == NodeRuntime.containerd;
     }

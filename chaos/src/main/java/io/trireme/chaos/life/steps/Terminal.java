@@ -14,7 +14,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -124,11 +123,6 @@ record Terminal(
      */
     Command.Exit type(String words, String... paths) throws IOException, InterruptedException {
         return typeHere(command(words, paths, "--dir=" + cluster.directory()));
-    }
-
-    Command.Exit typeWithoutCluster(String words, String... paths)
-            throws IOException, InterruptedException {
-        return typeHere(cluster.launcher().command(Map.of(), words, List.of(paths)));
     }
 
     private Command.Exit typeHere(Command command) throws IOException, InterruptedException {
