@@ -70,7 +70,7 @@ final class ArchiveIT {
         Path key = RecoveryKey.file(old.resolve("pki"));
         var random = new Random(55);
         var recorded = new TreeMap<Long, Map<String, String>>();
-        try (var server = Server.start(cluster)) {
+        try (var server = Running.start(cluster)) {
             await().atMost(LIMIT)
                     .until(() -> {
                         var status = new CommandRun();
@@ -146,7 +146,7 @@ final class ArchiveIT {
         assertFalse(Files.exists(fresh));
         run(restore.apply("--to-revision=" + revisions.getFirst()));
         var ancestor = ArchiveSource.stretches(new ArchiveUrl.Directory(offSite));
-        try (var server = Server.start(LocalCluster.forThisProcess(fresh, 1))) {
+        try (var server = Running.start(LocalCluster.forThisProcess(fresh, 1))) {
             assertEquals(
                     recorded.get(revisions.getFirst()), versions(server.call("GET", MAPS, "")));
             assertEquals("b2xk", server.call("GET", SECRETS + "/s", "").at("/data/a").asString());
@@ -211,13 +211,13 @@ final class ArchiveIT {
         return command.out + "\n" + command.err;
     }
 
-    record Server(Server plane, HttpClient http, String address) implements AutoCloseable {
-        static Server start(LocalCluster cluster) throws IOException {
+    record Running(Server plane, HttpClient http, String address) implements AutoCloseable {
+        static Running start(LocalCluster cluster) throws IOException {
             cluster.processes().register("server-1", ProcessHandle.current());
             var admin = cluster.admin();
             var config = cluster.configuration("server-1");
             var server =
-                    new Server(
+                    new Running(
                             Server.open(config, InstantSource.system(), new SecureRandom()),
                             HttpClient.newBuilder()
                                     .sslContext(

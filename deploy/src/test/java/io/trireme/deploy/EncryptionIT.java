@@ -83,7 +83,7 @@ final class EncryptionIT {
 
     @Test
     void newClusterNeverWritesTheCanary() throws Exception {
-        try (var server = Server.start(root.resolve("new"))) {
+        try (var server = Running.start(root.resolve("new"))) {
             server.writeCanaries();
         }
         assertEquals(List.of(), filesWithCanary());
@@ -97,7 +97,7 @@ final class EncryptionIT {
         String backup = root.resolve("backup").toString();
         var cluster = LocalCluster.forThisProcess(old, 1);
         Files.delete(keyFile);
-        try (var server = Server.start(cluster)) {
+        try (var server = Running.start(cluster)) {
             // Wait for the first backup: a rotation does not erase the plaintext in a backup.
             await().atMost(LIMIT).until(() -> said("status", dir).contains("Level 1 needs a copy"));
             server.writeCanaries();
@@ -138,7 +138,7 @@ final class EncryptionIT {
                             Bytes.utf8("/registry/core/secrets/default/damaged"),
                             Bytes.utf8("k8s:enc:aesgcm:v1:unknown:0123456789")));
         }
-        try (var server = Server.start(cluster)) {
+        try (var server = Running.start(cluster)) {
             server.assertCanariesAreServed();
             String damaged = SECRETS + "/damaged";
             assertTrue(server.call("GET", SECRETS, "").body().contains("trireme.io/undecryptable"));
@@ -199,17 +199,17 @@ final class EncryptionIT {
                 cluster.configuration("server-1"), InstantSource.system(), new SecureRandom());
     }
 
-    private record Server(Server plane, HttpClient http, String address) implements AutoCloseable {
-        static Server start(Path directory) throws IOException {
+    private record Running(Server plane, HttpClient http, String address) implements AutoCloseable {
+        static Running start(Path directory) throws IOException {
             return start(LocalCluster.forThisProcess(directory, 1));
         }
 
-        static Server start(LocalCluster cluster) throws IOException {
+        static Running start(LocalCluster cluster) throws IOException {
             cluster.processes().register("server-1", ProcessHandle.current());
             var admin = cluster.admin();
             var tls = TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
             var server =
-                    new Server(
+                    new Running(
                             open(cluster),
                             HttpClient.newBuilder().sslContext(tls).build(),
                             "https://" + cluster.configuration("server-1").apiBind());

@@ -60,7 +60,7 @@ final class KeyRotationIT {
         Path newKey = root.resolve("old/pki/recovery.key");
         Path oldKey = Files.copy(newKey, root.resolve("old.key"));
         String early;
-        try (var server = ArchiveIT.Server.start(cluster)) {
+        try (var server = ArchiveIT.Running.start(cluster)) {
             await().atMost(LIMIT)
                     .until(() ->
                             server.call("GET", ArchiveRoutes.STATUS, "")
@@ -98,7 +98,7 @@ final class KeyRotationIT {
         var drill = LocalCluster.forThisProcess(root.resolve("drill"), 1);
         assertEquals(
                 Optional.empty(), drill.configuration("server-1").backups().archive().offSite());
-        try (var server = ArchiveIT.Server.start(drill)) {
+        try (var server = ArchiveIT.Running.start(drill)) {
             assertEquals("b2xk", server.call("GET", SECRETS + "/s", "").at("/data/a").asString());
             assertEquals(0, server.call("GET", "/api/v1/nodes", "").required("items").size());
             await().atMost(LIMIT).until(() -> warnsOfTheKey(server));
@@ -109,7 +109,7 @@ final class KeyRotationIT {
         }
     }
 
-    private void newKeyWaitsForTheArchive(ArchiveIT.Server server, Path offSite) throws Exception {
+    private void newKeyWaitsForTheArchive(ArchiveIT.Running server, Path offSite) throws Exception {
         long generation = generation(server);
         Path away = Files.move(offSite, root.resolve("away"));
 
@@ -128,11 +128,11 @@ final class KeyRotationIT {
         Files.move(away, offSite);
     }
 
-    private static long generation(ArchiveIT.Server server) throws Exception {
+    private static long generation(ArchiveIT.Running server) throws Exception {
         return server.call("GET", SecretsRoutes.STATUS, "").required("generation").asLong();
     }
 
-    private static boolean warnsOfTheKey(ArchiveIT.Server server) throws Exception {
+    private static boolean warnsOfTheKey(ArchiveIT.Running server) throws Exception {
         return server.call("GET", "/trireme/v1/cluster", "")
                 .path("warnings")
                 .toString()

@@ -26,7 +26,7 @@ final class StatusVerdictIT {
     void exitCodeAndHealthyFollowTheServersFirstLine() throws Exception {
         var cluster = LocalCluster.forThisProcess(directory, 1);
         cluster.processes().register(ClusterProcesses.BALANCER, ProcessHandle.current());
-        try (var server = ArchiveIT.Server.start(cluster)) {
+        try (var server = ArchiveIT.Running.start(cluster)) {
             await().atMost(LIMIT)
                     .untilAsserted(() -> {
                         JsonNode status = assertShows(server, "Healthy", 0);
@@ -43,7 +43,7 @@ final class StatusVerdictIT {
         }
     }
 
-    private JsonNode assertShows(ArchiveIT.Server server, String title, int exitCode)
+    private JsonNode assertShows(ArchiveIT.Running server, String title, int exitCode)
             throws Exception {
         var command = new CommandRun();
         assertEquals(
