@@ -42,6 +42,12 @@ final class SickApiIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final List<String> NAMES = List.of("server-1", "server-2", "server-3");
     private static final int CONNECTIONS_MAX = 100;
+    private static final String TERMINATING =
+            """
+            {"kind":"Namespace","apiVersion":"v1","metadata":{"name":"kube-system",\
+            "uid":"6f1c7d3e-0000-4000-8000-000000000001","creationTimestamp":"2026-01-01T00:00:00Z"},\
+            "spec":{"finalizers":["kubernetes"]},"status":{"phase":"Terminating"}}\
+            """;
 
     @TempDir private Path directory;
     private final Map<String, Server> servers = new TreeMap<>();
@@ -71,9 +77,10 @@ final class SickApiIT {
         servers.values().forEach(Server::close);
     }
 
-    /** A full store keeps the servers from writing the default roles, so none becomes ready. */
+    /** The servers cannot create the default roles in kube-system, so none becomes ready. */
     @Test
-    void unreadyServersWithoutRolesOrFreeConnectionsChangeMembersAndSendABackup() throws Exception {
+    void unreadyServersWithAFullStoreAndNoFreeConnectionChangeMembersAndSendABackup()
+            throws Exception {
         fillStore();
         for (String name : NAMES) {
             open(name);
@@ -81,9 +88,7 @@ final class SickApiIT {
         await().atMost(LIMIT)
                 .untilAsserted(() -> assertPrints("server-3 .* voter", "store member list"));
         for (String name : NAMES) {
-            assertEquals(
-                    404,
-                    get(name, "/apis/rbac.authorization.k8s.io/v1/clusterroles/cluster-admin"));
+            assertTrue(get(name, "/readyz") >= 500);
             for (int i = 0; i < CONNECTIONS_MAX; i++) {
                 var api = cluster.configuration(name).ownApi();
                 idle.add(new Socket(api.host(), api.port()));
@@ -167,6 +172,10 @@ final class SickApiIT {
             var store = members.open("server-2");
             members.open("server-1");
             members.open("server-3");
+            store.commit(
+                    Transaction.put(
+                            Bytes.utf8("/registry/core/namespaces/kube-system"),
+                            Bytes.utf8(TERMINATING)));
             Bytes value = Bytes.utf8("x".repeat(1 << 20));
             assertThrows(
                     StoreException.NoSpace.class,

@@ -64,7 +64,8 @@ final class StoreBackupIT {
                 command.out::toString);
         assertEquals(
                 "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
-        assertEquals(List.of("backup", "backup.secrets", "old"), names(folder));
+        assertEquals(
+                List.of("backup", "backup.secrets", "old", "old.encryption.key"), names(folder));
         command.assertSaid(
                 EXIT_CONFIG,
                 file + " already exists",
