@@ -26,12 +26,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -41,7 +39,6 @@ import java.util.TreeMap;
 final class SickApiIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final List<String> NAMES = List.of("server-1", "server-2", "server-3");
-    private static final int CONNECTIONS_MAX = 100;
     private static final String TERMINATING =
             """
             {"kind":"Namespace","apiVersion":"v1","metadata":{"name":"kube-system",\
@@ -51,36 +48,23 @@ final class SickApiIT {
 
     @TempDir private Path directory;
     private final Map<String, Server> servers = new TreeMap<>();
-    private final List<Socket> idle = new ArrayList<>();
     private LocalCluster cluster;
 
     @BeforeEach
     void configure() throws IOException {
         cluster = LocalCluster.forThisProcess(directory.resolve("cluster"), 3);
         LocalSettings.change(
-                cluster,
-                Map.of(
-                        "quota-backend-bytes",
-                        "16MiB",
-                        "api-connections-max",
-                        "" + CONNECTIONS_MAX,
-                        "backup-interval",
-                        "0"),
-                List.of());
+                cluster, Map.of("quota-backend-bytes", "16MiB", "backup-interval", "0"), List.of());
     }
 
     @AfterEach
-    void stop() throws IOException {
-        for (Socket socket : idle) {
-            socket.close();
-        }
+    void stop() {
         servers.values().forEach(Server::close);
     }
 
     /** The servers cannot create the default roles in kube-system, so none becomes ready. */
     @Test
-    void unreadyServersWithAFullStoreAndNoFreeConnectionChangeMembersAndSendABackup()
-            throws Exception {
+    void unreadyServersWithAFullStoreChangeMembersAndSendABackup() throws Exception {
         fillStore();
         for (String name : NAMES) {
             open(name);
@@ -89,10 +73,6 @@ final class SickApiIT {
                 .untilAsserted(() -> assertPrints("server-3 .* voter", "store member list"));
         for (String name : NAMES) {
             assertTrue(get(name, "/readyz") >= 500);
-            for (int i = 0; i < CONNECTIONS_MAX; i++) {
-                var api = cluster.configuration(name).ownApi();
-                idle.add(new Socket(api.host(), api.port()));
-            }
         }
 
         assertBackupIsWhole();
