@@ -28,6 +28,7 @@ import io.trireme.store.Store;
 import io.trireme.store.StoreException;
 import io.trireme.store.StoreStatus;
 import io.trireme.store.Transaction;
+import io.trireme.store.health.HealthMessage;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
@@ -302,6 +303,7 @@ class MembersIT {
         var version =
                 new MemberVersion(
                         ClusterVersion.OLDEST, ClusterVersion.CURRENT, true, false, false);
+        var health = new HealthMessage(config.clusterId(), id, List.of());
         return PeerServer.open(
                 config.peers().get(id),
                 PeerTls.read(config.tls()),
@@ -309,7 +311,10 @@ class MembersIT {
                 () -> {
                     var routes = new Routes(() -> {});
                     others.accept(routes);
-                    return routes.add(Calls.VERSION, _ -> completedFuture(version));
+                    // The leader's own message, sent back, says nothing about a history.
+                    return routes.add(Calls.VERSION, _ -> completedFuture(version))
+                            .add(Calls.HISTORY, asked -> completedFuture(asked))
+                            .add(Calls.HEALTH, _ -> completedFuture(health));
                 });
     }
 
