@@ -1,10 +1,12 @@
 package io.trireme.deploy;
 
+import static io.trireme.deploy.TestCluster.call;
+import static io.trireme.deploy.TestCluster.patiently;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -12,7 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 
 /** Add-ons of plain manifests beside other managers of their objects' fields. */
 final class AddonFieldsIT {
@@ -22,16 +23,13 @@ final class AddonFieldsIT {
             "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations/mesh";
 
     @TempDir private static Path directory;
-    private static final AddonCluster cluster = new AddonCluster();
+    @AutoClose private static TestCluster cluster;
+    private static AddonCommands addons;
 
     @BeforeAll
     static void start() throws IOException {
-        cluster.start(directory, 1);
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
+        cluster = TestCluster.started(directory.resolve("cluster"), 1);
+        addons = AddonCommands.onceAllowed(cluster);
     }
 
     @Test
@@ -49,7 +47,7 @@ final class AddonFieldsIT {
                     spec: {containers: [{name: c, image: example.test/app:1}]}
                 """;
         cluster.create(
-                DEPLOYMENTS + "?fieldManager=helm&",
+                DEPLOYMENTS + "?fieldManager=helm",
                 manifest.formatted("replicas: 0", "kept: a, later: b, old: c"));
         patch(
                 DEPLOYMENTS + "/app",
@@ -69,7 +67,7 @@ final class AddonFieldsIT {
     @Test
     void adoptedSecretKeepsTheKeysThatNoManifestHad() throws Exception {
         cluster.create(
-                SECRETS + "?fieldManager=kubectl-client-side-apply&",
+                SECRETS + "?fieldManager=kubectl-client-side-apply",
                 "{metadata: {name: keys}, data: {password: YQ==, debug: Yg==}}");
         String manifest = "{apiVersion: v1, kind: Secret, metadata: {name: keys}, data: {%s}}";
 
@@ -114,19 +112,16 @@ final class AddonFieldsIT {
         changeByHandAndAwaitTheRepair();
 
         assertEquals("pilot", field("/metadata/labels/controller"));
-        Awaitility.await()
-                .atMost(Duration.ofMinutes(2))
+        patiently()
                 .until(() ->
-                        cluster.addon(0, "list")
+                        addons.run(0, "list")
                                 .contains("pilot keeps changing .metadata.labels.controller"));
         assertEquals("Fail", field("/webhooks/0/failurePolicy"));
     }
 
     private static void changeByHandAndAwaitTheRepair() throws InterruptedException {
         patch(WEBHOOK, "kubectl-edit", "{\"metadata\": {\"labels\": {\"person\": \"edited\"}}}");
-        Awaitility.await()
-                .atMost(Duration.ofMinutes(2))
-                .until(() -> field("/metadata/labels/person").equals("manifest"));
+        patiently().until(() -> field("/metadata/labels/person").equals("manifest"));
     }
 
     private static String field(String pointer) throws InterruptedException {
@@ -136,13 +131,13 @@ final class AddonFieldsIT {
     private static void patch(String path, String manager, String patch)
             throws InterruptedException {
         var call =
-                AddonCluster.call("PATCH", path + "?fieldManager=" + manager, patch)
+                call("PATCH", path + "?fieldManager=" + manager, patch)
                         .withHeader("content-type", "application/strategic-merge-patch+json");
         assertEquals(200, cluster.client().call(call).status());
     }
 
     private static void add(String name, String manifest) throws Exception {
-        cluster.addon(
+        addons.run(
                 0,
                 "add",
                 Files.writeString(directory.resolve(name + ".yaml"), manifest) + "",

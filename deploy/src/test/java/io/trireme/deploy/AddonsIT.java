@@ -1,8 +1,8 @@
 package io.trireme.deploy;
 
-import static io.trireme.deploy.AddonCluster.assertContains;
-import static io.trireme.deploy.AddonCluster.call;
-import static io.trireme.deploy.AddonCluster.eventually;
+import static io.trireme.deploy.TestCluster.assertContains;
+import static io.trireme.deploy.TestCluster.call;
+import static io.trireme.deploy.TestCluster.eventually;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -13,12 +13,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.client.ApiCall;
 
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 import tools.jackson.databind.JsonNode;
@@ -33,8 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 
-/** {@code trireme addon} against three servers in this process. */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+/** {@code trireme addon} against a server in this process. */
 final class AddonsIT {
     private static final String MAPS = "/api/v1/namespaces/default/configmaps/";
     private static final String RBAC = "/apis/rbac.authorization.k8s.io/v1/";
@@ -44,16 +40,13 @@ final class AddonsIT {
             "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations/";
 
     @TempDir private static Path directory;
-    private static final AddonCluster cluster = new AddonCluster();
+    @AutoClose private static TestCluster cluster;
+    private static AddonCommands addons;
 
     @BeforeAll
     static void start() throws IOException {
-        cluster.start(directory, 3);
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
+        cluster = TestCluster.started(directory.resolve("cluster"), 1);
+        addons = AddonCommands.onceAllowed(cluster);
     }
 
     @Test
@@ -98,27 +91,26 @@ final class AddonsIT {
         String widget = "/apis/example.com/v1/namespaces/shop/widgets/one";
         String settings = namespace + "/configmaps/settings";
 
-        assertContains(
-                "widget shop/one", cluster.addon(0, "add", file + "", "-n=shop", "--dry-run"));
+        assertContains("widget shop/one", addons.run(0, "add", file + "", "-n=shop", "--dry-run"));
         assertFalse(cluster.exists(namespace));
-        cluster.addon(0, "add", file + "", "-n=shop", "--yes");
+        addons.run(0, "add", file + "", "-n=shop", "--yes");
         // The webhook would have rejected the Widget.
         assertTrue(cluster.exists(widget) && cluster.exists(WEBHOOKS + "shop"));
 
         write("shop.yaml", "{apiVersion: v1, kind: ConfigMap, metadata: {name: settings}}");
-        cluster.addon(0, "add", file + "", "-n=shop", "--yes");
+        addons.run(0, "add", file + "", "-n=shop", "--yes");
         assertFalse(cluster.exists(widget) || cluster.exists(WEBHOOKS + "shop"));
         for (String kept : List.of(namespace, claim, definition)) {
             assertFalse(cluster.get(kept).path("metadata").has("deletionTimestamp"), kept);
         }
-        assertContains("shop: persistentvolumeclaim shop/data was kept", cluster.addon(0, "list"));
+        assertContains("shop: persistentvolumeclaim shop/data was kept", addons.run(0, "list"));
 
-        cluster.addon(0, "remove", "shop", "--delete-data", "--yes");
+        addons.run(0, "remove", "shop", "--delete-data", "--yes");
         assertFalse(
                 cluster.exists(definition)
                         || cluster.exists(namespace)
                         || cluster.exists(settings));
-        assertFalse(cluster.addon(0, "list").contains("shop"));
+        assertFalse(addons.run(0, "list").contains("shop"));
     }
 
     @Test
@@ -129,47 +121,46 @@ final class AddonsIT {
 
         assertContains(
                 "chart.yaml:1: Helm's pre-delete hooks are not applied",
-                cluster.addon(0, "add", file + "", "--yes"));
+                addons.run(0, "add", file + "", "--yes"));
 
         assertTrue(cluster.exists(MAPS + "chart"));
         assertFalse(cluster.exists(MAPS + "erase"));
-        assertContains("already has this change", cluster.addon(0, "add", file + "", "--yes"));
+        assertContains("already has this change", addons.run(0, "add", file + "", "--yes"));
     }
 
     @Test
     void objectThatOthersHaveReplacedIsNotPruned() throws Exception {
         Path file = write("replaced.yaml", configMap("replaced", "ours"));
-        cluster.addon(0, "add", file + "", "--yes");
+        addons.run(0, "add", file + "", "--yes");
         // An update that fails prunes nothing, and no longer repairs the ConfigMap.
         write("replaced.yaml", "{apiVersion: example.org/v1, kind: Absent, metadata: {name: a}}");
         assertContains(
                 "error: replaced.yaml:1: absent a: the cluster has no kind Absent",
-                cluster.addon(1, "add", file + "", "--yes"));
+                addons.run(1, "add", file + "", "--yes"));
         assertTrue(cluster.send("DELETE", MAPS + "replaced", "").success());
         cluster.create(MAPS, "metadata: {name: replaced, labels: {trireme.io/addon: replaced}}");
 
-        assertContains("no longer belongs", cluster.addon(0, "remove", "replaced", "--yes"));
+        assertContains("no longer belongs", addons.run(0, "remove", "replaced", "--yes"));
 
         assertTrue(cluster.exists(MAPS + "replaced"));
     }
 
     @Test
     void secondAddonGetsAnObjectOnlyWhenTheFirstGivesItUp() throws Exception {
-        cluster.addon(0, "add", write("first.yaml", configMap("shared", "first")) + "", "--yes");
+        addons.run(0, "add", write("first.yaml", configMap("shared", "first")) + "", "--yes");
         JsonNode before = cluster.get(MAPS + "shared");
 
         assertContains(
                 "error: second.yaml:1: configmap default/shared: it belongs to the add-on first",
-                cluster.addon(
+                addons.run(
                         1,
                         "add",
                         write("second.yaml", configMap("shared", "second")) + "",
                         "--yes"));
         assertEquals(before, cluster.get(MAPS + "shared"));
         assertContains(
-                "pass --name first",
-                cluster.addon(0, "add", directory + "/second.yaml", "--dry-run"));
-        cluster.addon(0, "remove", "first", "--yes");
+                "pass --name first", addons.run(0, "add", directory + "/second.yaml", "--dry-run"));
+        addons.run(0, "remove", "first", "--yes");
 
         eventually().until(() -> value("shared").equals("second"));
         assertEquals(before.at("/metadata/uid"), cluster.get(MAPS + "shared").at("/metadata/uid"));
@@ -199,11 +190,11 @@ final class AddonsIT {
                             configMap("fine", "a")
                                     + "---\n"
                                     + configMap("typo", "a").replace("\ndata", "\ndta"));
-            assertContains("broken.yaml:6: ", cluster.addon(1, "add", broken + "", "--dry-run"));
-            assertContains("Nothing was changed", cluster.addon(1, "add", broken + "", "--yes"));
-            assertFalse(cluster.addon(0, "list").contains("broken"));
-            cluster.addon(1, "add", broken + "", "--yes", "--no-validate");
-            cluster.addon(
+            assertContains("broken.yaml:6: ", addons.run(1, "add", broken + "", "--dry-run"));
+            assertContains("Nothing was changed", addons.run(1, "add", broken + "", "--yes"));
+            assertFalse(addons.run(0, "list").contains("broken"));
+            addons.run(1, "add", broken + "", "--yes", "--no-validate");
+            addons.run(
                     0,
                     "add",
                     write("hanging.yaml", configMap("hanging", "a")) + "",
@@ -212,24 +203,29 @@ final class AddonsIT {
                     "--no-wait");
 
             try (var _ = silent.accept()) {
-                cluster.addon(0, "add", write("other.yaml", configMap("other", "a")) + "", "--yes");
-                assertEquals("PROGRESSING", cluster.status("hanging").path("phase").asString());
+                addons.run(0, "add", write("other.yaml", configMap("other", "a")) + "", "--yes");
+                assertEquals("PROGRESSING", addons.status("hanging").path("phase").asString());
             }
         }
-        assertContains("broken: broken.yaml:6: configmap default/typo: ", cluster.addon(0, "list"));
-        assertContains(".dta", cluster.status("broken").at("/findings/0/message").asString());
+        assertContains("broken: broken.yaml:6: configmap default/typo: ", addons.run(0, "list"));
+        assertContains(".dta", addons.status("broken").at("/findings/0/message").asString());
         eventually()
                 .untilAsserted(() ->
                         assertContains(
                                 "add-on broken has failed",
                                 cluster.get("/trireme/v1/cluster").path("warnings").toString()));
-        cluster.addon(0, "remove", "hanging", "--yes");
+        addons.run(0, "remove", "hanging", "--yes");
     }
 
-    /** Last, since it leaves two servers. */
     @Test
-    @Order(Integer.MAX_VALUE)
     void newLeaderRepairsAndPrunesALargeAddonAndWritesNothingElse() throws Exception {
+        try (var three = TestCluster.started(directory.resolve("three"), 3)) {
+            stopLeaderUnderALargeAddon(three, AddonCommands.onceAllowed(three));
+        }
+    }
+
+    private static void stopLeaderUnderALargeAddon(TestCluster cluster, AddonCommands addons)
+            throws Exception {
         var text = new StringBuilder(configMap("drifting", "right"));
         text.append(
                 "---\n{apiVersion: v1, kind: Secret, metadata: {name: s}, stringData: {a: b}}\n");
@@ -241,12 +237,12 @@ final class AddonsIT {
                     .append(configMap("large-" + i, Base64.getEncoder().encodeToString(noise)));
         }
         Path file = write("large.yaml", text.toString());
-        cluster.addon(0, "add", file + "", "--yes");
+        addons.run(0, "add", file + "", "--yes");
         JsonNode secret = cluster.get("/api/v1/namespaces/default/secrets/s");
         JsonNode large = cluster.get(MAPS + "large-0").path("metadata");
         String leader = cluster.get("/trireme/v1/leaders").at("/store/leader").asString();
 
-        cluster.stop(leader);
+        cluster.close(leader);
         eventually()
                 .until(() ->
                         cluster.send("PUT", MAPS + "drifting", configMap("drifting", "wrong"))
@@ -254,12 +250,14 @@ final class AddonsIT {
         assertTrue(cluster.send("DELETE", MAPS + "large-2", "").success());
 
         eventually()
-                .until(() -> value("drifting").equals("right") && cluster.exists(MAPS + "large-2"));
+                .until(() ->
+                        cluster.get(MAPS + "drifting").at("/data/key").asString().equals("right")
+                                && cluster.exists(MAPS + "large-2"));
         assertNotEquals(leader, cluster.get("/trireme/v1/leaders").at("/store/leader").asString());
         assertEquals(secret, cluster.get("/api/v1/namespaces/default/secrets/s"));
         assertEquals(large, cluster.get(MAPS + "large-0").path("metadata"));
         write("large.yaml", small);
-        cluster.addon(0, "add", file + "", "--yes");
+        addons.run(0, "add", file + "", "--yes");
         assertFalse(cluster.exists(MAPS + "large-0"));
     }
 
@@ -317,9 +315,9 @@ final class AddonsIT {
         String deployment = "/apis/apps/v1/namespaces/trireme-ingress/deployments/traefik";
         assertContains(
                 "is not in load-balancer-pool",
-                cluster.addon(1, "enable", "ingress", "--address=192.0.2.1"));
+                addons.run(1, "enable", "ingress", "--address=192.0.2.1"));
 
-        cluster.addon(
+        addons.run(
                 0,
                 "enable",
                 "ingress",
@@ -327,8 +325,7 @@ final class AddonsIT {
                 "--read-timeout=10m",
                 "--yes",
                 "--no-wait");
-        cluster.addon(
-                0, "enable", "ingress", "--image=example.com/traefik:1", "--yes", "--no-wait");
+        addons.run(0, "enable", "ingress", "--image=example.com/traefik:1", "--yes", "--no-wait");
         eventually()
                 .untilAsserted(() ->
                         assertContains("example.com/traefik:1", cluster.get(deployment) + ""));
@@ -351,7 +348,7 @@ final class AddonsIT {
                 .untilAsserted(() ->
                         assertContains(
                                 "also has TLSRoute v1, BackendTLSPolicy v1.",
-                                cluster.addon(0, "list")));
+                                addons.run(0, "list")));
         assertFalse(cluster.get(deployment).toString().contains("kubernetesGateway"));
         defineGatewayKind("TLSRoute", "v1");
         defineGatewayKind("BackendTLSPolicy", "v1");
@@ -361,7 +358,7 @@ final class AddonsIT {
                         cluster.exists(
                                 "/apis/gateway.networking.k8s.io/v1/gatewayclasses/traefik"));
         assertContains("kubernetesGateway", cluster.get(deployment).toString());
-        cluster.addon(0, "disable", "ingress", "--yes");
+        addons.run(0, "disable", "ingress", "--yes");
         assertFalse(cluster.exists(deployment));
     }
 
@@ -369,7 +366,7 @@ final class AddonsIT {
     void namespaceIsCreatedAndRememberedAndAChangedJobIsReplaced() throws Exception {
         String job =
                 "{apiVersion: batch/v1, kind: Job, metadata: {name: check}, spec: {suspend: true, template: {spec: {restartPolicy: Never, containers: [{name: c, image: '%s'}]}}}}";
-        cluster.addon(
+        addons.run(
                 0, "add", write("install.yaml", job.formatted("app:1")) + "", "-n=jobs", "--yes");
 
         String path = "/apis/batch/v1/namespaces/jobs/jobs/check";
@@ -387,7 +384,7 @@ final class AddonsIT {
                         .formatted(cluster.get(path).at("/metadata/uid")));
         assertContains(
                 "image: Required value",
-                cluster.addon(
+                addons.run(
                         1,
                         "add",
                         write("install.yaml", job.formatted("")) + "",
@@ -396,18 +393,16 @@ final class AddonsIT {
         assertFalse(cluster.get(path).path("metadata").has("deletionTimestamp"));
 
         String changed = write("install.yaml", job.formatted("app:2")).toString();
-        assertContains("it runs again", cluster.addon(0, "add", changed, "--dry-run"));
-        cluster.addon(0, "add", changed, "--yes", "--no-wait");
+        assertContains("it runs again", addons.run(0, "add", changed, "--dry-run"));
+        addons.run(0, "add", changed, "--yes", "--no-wait");
         eventually()
                 .until(() -> cluster.get(pods + "old").path("metadata").has("deletionTimestamp"));
-        eventually().until(() -> cluster.addon(0, "list").contains("pods have not stopped"));
+        eventually().until(() -> addons.run(0, "list").contains("pods have not stopped"));
         assertContains("app:1", cluster.get(path) + "");
 
-        var release =
-                AddonCluster.call("PATCH", pods + "old", "metadata: {finalizers: []}")
-                        .withHeader("content-type", "application/merge-patch+json");
+        var release = call("PATCH", pods + "old", "metadata: {finalizers: []}");
         assertEquals(200, cluster.client().call(release).status());
-        cluster.addon(0, "add", changed, "--yes");
+        addons.run(0, "add", changed, "--yes");
         assertContains("app:2", cluster.get(path) + "");
     }
 
@@ -417,12 +412,12 @@ final class AddonsIT {
             Files.createDirectory(directory.resolve(place));
             write(place + "/app.yaml", configMap(place, "a"));
         }
-        cluster.addon(0, "add", directory + "/team1-v9/app.yaml", "--yes");
-        cluster.addon(0, "add", directory + "/team1-v10/app.yaml", "--yes");
+        addons.run(0, "add", directory + "/team1-v9/app.yaml", "--yes");
+        addons.run(0, "add", directory + "/team1-v10/app.yaml", "--yes");
 
         assertContains(
                 "--name app to replace it",
-                cluster.addon(1, "add", directory + "/team2-v10/app.yaml", "--yes"));
+                addons.run(1, "add", directory + "/team2-v10/app.yaml", "--yes"));
         assertFalse(cluster.exists(MAPS + "team1-v9"));
         assertEquals("a", value("team1-v10"));
     }
@@ -430,7 +425,7 @@ final class AddonsIT {
     @Test
     void scriptMayAddFilesBeforeTheirNamespace() throws Exception {
         Path early = write("early.yaml", configMap("early, namespace: later", "a"));
-        cluster.addon(0, "add", early + "", "--yes", "--no-wait", "--no-validate");
+        addons.run(0, "add", early + "", "--yes", "--no-wait", "--no-validate");
         cluster.create("/api/v1/namespaces/", "metadata: {name: later}");
 
         eventually().until(() -> cluster.exists("/api/v1/namespaces/later/configmaps/early"));

@@ -1,6 +1,9 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.TestCluster.FIRST;
+import static io.trireme.deploy.TestCluster.eventually;
+import static io.trireme.deploy.TestCluster.patiently;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -20,7 +23,6 @@ import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.store.StoreSettings;
-import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.node.agent.Agent;
 import io.trireme.node.agent.AgentAccess;
 import io.trireme.node.agent.AgentConfig;
@@ -55,34 +57,32 @@ final class AgentHistoryIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     @TempDir Path root;
-    private LocalCluster cluster;
-    private Server server;
+    private TestCluster cluster;
     private JoinClient admin;
     private AgentConfig config;
     private RestartingAgent agent;
 
+    private String[] settings(String store, String clusterId) {
+        return new String[] {
+            "--backup-interval=0",
+            "--archive-retention=0",
+            "--data-dir=" + root.resolve(store),
+            "--cluster-id=" + clusterId
+        };
+    }
+
     private ServerConfig serverConfig(String store, String clusterId) {
-        return cluster.configuration(
-                "server-1",
-                "--backup-interval=0",
-                "--archive-retention=0",
-                "--data-dir=" + root.resolve(store),
-                "--cluster-id=" + clusterId);
+        return cluster.configuration(FIRST, settings(store, clusterId));
     }
 
     private void serve(String store, String clusterId) throws Exception {
-        if (server != null) {
-            server.close();
-        }
-        server =
-                Server.open(
-                        serverConfig(store, clusterId), InstantSource.system(), new SecureRandom());
-        await().atMost(LIMIT).ignoreExceptions().untilAsserted(admin::requireReady);
+        cluster.open(FIRST, settings(store, clusterId));
+        eventually().untilAsserted(admin::requireReady);
     }
 
     @BeforeEach
     void join() throws Exception {
-        cluster = LocalCluster.forThisProcess(root.resolve("cluster"), 1);
+        cluster = TestCluster.of(root.resolve("cluster"), 1);
         ServerConfig first = serverConfig("first", "one");
         var address = List.of(JoinClient.url(first.apiBind()));
         admin = JoinClient.asAdmin(address, first.pkiDir());
@@ -98,7 +98,7 @@ final class AgentHistoryIT {
                                 LIMIT),
                         root.resolve("node"));
         startAgent();
-        await().atMost(LIMIT).until(() -> Files.exists(root.resolve("node/agent/history")));
+        patiently().until(() -> Files.exists(root.resolve("node/agent/history")));
         admin.api()
                 .resource(Node.class)
                 .create(new NodeBuilder().withNewMetadata().withName("n").endMetadata().build());
@@ -114,10 +114,10 @@ final class AgentHistoryIT {
 
     @AfterEach
     void stop() {
-        try (var _ = server;
+        try (var _ = cluster;
                 var _ = admin;
                 var _ = agent) {
-            server = null;
+            agent = null;
         }
     }
 
@@ -134,9 +134,7 @@ final class AgentHistoryIT {
                                 .withClusterIP("None")
                                 .endSpec()
                                 .build());
-        await().atMost(LIMIT)
-                .ignoreException(IllegalStateException.class)
-                .until(() -> isCached(name));
+        patiently().ignoreException(IllegalStateException.class).until(() -> isCached(name));
     }
 
     private boolean isCached(String name) {
@@ -159,11 +157,11 @@ final class AgentHistoryIT {
     }
 
     private void restoreAs(ServerConfig restored) throws IOException {
-        server.close();
+        cluster.close();
         try (var store =
                 RatisStore.open(
                         StoreSettings.of(serverConfig("first", "one")), new MetricRegistry())) {
-            await().atMost(LIMIT).ignoreExceptions().untilAsserted(store::currentRevision);
+            eventually().untilAsserted(store::currentRevision);
             try (var backup = store.backup()) {
                 Files.copy(backup.content(), root.resolve("backup"));
             }
@@ -205,7 +203,7 @@ final class AgentHistoryIT {
 
     @Test
     void agentListsAgainAfterARollback() throws Exception {
-        server.close();
+        cluster.close();
         try (var files = Files.walk(root.resolve("first"))) {
             for (Path file : files.toList()) {
                 Files.copy(
@@ -219,7 +217,7 @@ final class AgentHistoryIT {
         agent.close();
         Files.delete(root.resolve("node/agent/history"));
         startAgent();
-        await().atMost(LIMIT)
+        patiently()
                 .until(() -> isCached("lost") && Files.exists(root.resolve("node/agent/history")));
 
         serve("snapshot", "one");
@@ -232,7 +230,7 @@ final class AgentHistoryIT {
     @Test
     void agentLeavesAReadyServerForItsSuccessor() throws Exception {
         ServerConfig successor =
-                LocalCluster.forThisProcess(root.resolve("other"), 1)
+                TestCluster.of(root.resolve("other"), 1)
                         .configuration(
                                 "server-1",
                                 "--backup-interval=0",
@@ -248,7 +246,7 @@ final class AgentHistoryIT {
                     JoinClient.url(successor.apiBind()).toString());
             startAgent();
 
-            await().atMost(LIMIT)
+            patiently()
                     .ignoreException(ApiUnreachableException.class)
                     .until(() ->
                             TimelineReport.parse(

@@ -1,6 +1,8 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.TestCluster.FIRST;
+import static io.trireme.deploy.TestCluster.patiently;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -30,15 +32,12 @@ import io.trireme.client.DeleteOptions;
 import io.trireme.client.ListOptions;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
-import io.trireme.client.http.HttpTransport;
-import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.client.tls.TlsContexts;
 import io.trireme.common.pem.Pem;
 import io.trireme.config.pki.CertificateAuthority;
 import io.trireme.config.pki.ClusterPki;
-import io.trireme.deploy.embedded.EmbeddedControlPlane;
 import io.trireme.node.agent.Agent;
 import io.trireme.node.agent.AgentAccess;
 import io.trireme.node.agent.AgentConfig;
@@ -62,7 +61,7 @@ import io.trireme.operations.join.ClusterTokens;
 import io.trireme.operations.join.JoinClient;
 import io.trireme.operations.join.OwnServerTokens;
 
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -119,8 +118,8 @@ final class AgentIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final TokenSource NO_TOKEN = Optional::empty;
 
-    private static EmbeddedControlPlane cluster;
-    private static HttpTransport transport;
+    @TempDir private static Path directory;
+    @AutoClose private static TestCluster cluster;
     private static ApiClient admin;
     private static CaHash caHash;
     private static BootstrapToken token;
@@ -129,18 +128,10 @@ final class AgentIT {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = EmbeddedControlPlane.open();
-        var tls = TlsContexts.mutual(cluster.ca(), cluster.certificate(), cluster.key());
-        transport = new HttpTransport(HttpTransportConfig.of(List.of(cluster.address()), tls));
-        admin = new ApiClient(transport);
+        cluster = TestCluster.started(directory, 1);
+        admin = cluster.client();
         caHash = ClusterTokens.caHash(cluster.ca());
         token = createToken(Optional.empty());
-    }
-
-    @AfterAll
-    static void stop() {
-        transport.close();
-        cluster.close();
     }
 
     private static BootstrapToken createToken(Optional<Instant> expiration) throws Exception {
@@ -251,13 +242,12 @@ final class AgentIT {
                                 .withClusterIP("None")
                                 .endSpec()
                                 .build());
-        await().atMost(LIMIT)
-                .until(() -> informer.find(new ObjectKey("default", name)).isPresent());
+        patiently().until(() -> informer.find(new ObjectKey("default", name)).isPresent());
     }
 
     private static Informer<Service> syncedInformer(Agent agent) {
         var informer = agent.context().informers().informer(Service.class);
-        await().atMost(LIMIT).until(informer::hasSynced);
+        patiently().until(informer::hasSynced);
         return informer;
     }
 
@@ -372,7 +362,7 @@ final class AgentIT {
                         Map.of(
                                 "stringData",
                                 Map.of("auth-extra-groups", "system:bootstrappers:other")));
-        await().atMost(LIMIT)
+        patiently()
                 .until(() ->
                         admin.resource(Secret.class)
                                 .findCached("kube-system", "bootstrap-token-" + other.id())
@@ -425,7 +415,7 @@ final class AgentIT {
                     "https://127.0.0.1:" + standby.getLocalPort());
             try (var agent = open(config("rotated", NO_TOKEN, server.address()), 340)) {
                 var informer = agent.context().informers().informer(Service.class);
-                await().atMost(LIMIT).until(() -> !storedCertificate().equals(first));
+                patiently().until(() -> !storedCertificate().equals(first));
                 var recorded = List.of(first.getNotBefore().toInstant().toString());
                 assertTrue(
                         admin
@@ -440,7 +430,7 @@ final class AgentIT {
                                                 spec.getExtra().get(NodeClaim.ISSUED_EXTRA))));
                 assertWatchDelivers(informer, "after-rotation");
                 server.kill();
-                await().atMost(LIMIT)
+                patiently()
                         .ignoreException(SSLPeerUnverifiedException.class)
                         .until(() -> nextClientCertificate(standby).equals(storedCertificate()));
             }
@@ -495,18 +485,13 @@ final class AgentIT {
         try (var agent = open(config(name, tokens, cluster.address()), 0)) {
             assertFalse(whoAmI(agent).has("username"));
             copyServerConfig();
-            await().atMost(LIMIT).until(() -> whoAmI(agent).has("username"));
+            patiently().until(() -> whoAmI(agent).has("username"));
             storedCertificate().checkValidity();
         }
     }
 
     private Path copyServerConfig() throws IOException {
-        Path config = cluster.kubeconfig().resolveSibling("server-1/server.yaml");
-        return Files.writeString(
-                data.resolve("server.yaml"),
-                Files.readString(config)
-                        .replaceFirst(
-                                "api-bind: .*", "api-bind: " + cluster.address().getAuthority()));
+        return Files.copy(cluster.configurationFile(FIRST), data.resolve("server.yaml"));
     }
 
     /** Creates the Node as an agent's kubelet does, and waits until the claim is bound to it. */
@@ -522,7 +507,7 @@ final class AgentIT {
                         .endNodeInfo()
                         .endStatus();
         String uid = admin.resource(Node.class).create(node.build()).getMetadata().getUid();
-        await().atMost(LIMIT)
+        patiently()
                 .until(() ->
                         admin.resource(ConfigMap.class)
                                 .findCached("kube-system", name + ".node-claim")
@@ -541,7 +526,7 @@ final class AgentIT {
     }
 
     private static void awaitRevoked(JoinClient node) {
-        await().atMost(LIMIT).ignoreException(ApiClientException.class).until(node::isRevoked);
+        patiently().ignoreException(ApiClientException.class).until(node::isRevoked);
     }
 
     private Path certificateFile() {
@@ -576,7 +561,7 @@ final class AgentIT {
                                             "scaled " + claim.getData().get("valid-from"))
                                     .build());
             assertTrue(configMaps.delete(claim));
-            await().atMost(LIMIT)
+            patiently()
                     .until(() ->
                             configMaps.findCached("kube-system", "scaled.node-claim").isEmpty());
             assertTrue(first.isRevoked());
@@ -722,7 +707,7 @@ final class AgentIT {
             register("deleted");
             var first = storedCertificate();
             deleteNode("deleted");
-            await().atMost(LIMIT)
+            patiently()
                     .until(() ->
                             whoAmI(agent).has("username") && !storedCertificate().equals(first));
         }
@@ -736,7 +721,7 @@ final class AgentIT {
                 var two = new TcpForwarder(cluster.address());
                 var agent = open(config(fault, NO_TOKEN, one.address(), two.address()), 0)) {
             var informer = syncedInformer(agent);
-            await().atMost(LIMIT).until(() -> one.hasConnections() != two.hasConnections());
+            patiently().until(() -> one.hasConnections() != two.hasConnections());
             var used = one.hasConnections() ? one : two;
             if (fault.equals("killed")) {
                 used.kill();

@@ -1,21 +1,20 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.TestCluster.eventually;
+import static io.trireme.deploy.TestCluster.patiently;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.client.tls.TlsContexts;
 import io.trireme.config.ArchiveUrl;
 import io.trireme.config.pki.RecoveryKey;
 import io.trireme.config.pki.RecoveryKeys;
-import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.machine.cluster.LocalSettings;
 import io.trireme.protection.archive.ArchiveRoutes;
 import io.trireme.protection.archive.ArchiveSource;
 import io.trireme.protection.archive.Replay;
 import io.trireme.protection.archive.RestoreTarget;
-import io.trireme.server.Server;
 import io.trireme.store.KeyValue;
 import io.trireme.store.LeaseId;
 import io.trireme.store.backup.BackupReader;
@@ -29,16 +28,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -51,7 +43,6 @@ import java.util.stream.Collectors;
 /** One real server with its archive in another directory, through the commands. */
 @Timeout(300)
 final class ArchiveIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final String MAPS = "/api/v1/namespaces/default/configmaps";
     private static final String SECRETS = "/api/v1/namespaces/default/secrets";
     private static final String MAP_KEYS = "/registry/core/configmaps/default/";
@@ -62,16 +53,22 @@ final class ArchiveIT {
     void restoresEqualWhatAClientRecorded() throws Exception {
         Path offSite = Files.createDirectory(root.resolve("off-site"));
         Path old = root.resolve("old");
-        var cluster = LocalCluster.forThisProcess(old, 1);
+        var cluster = TestCluster.of(old, 1).withProcessFiles();
         LocalSettings.change(
-                cluster,
-                Map.of("archive-url", offSite.toString(), "archive-rehearsal-interval", "2s"),
+                cluster.files(),
+                Map.of(
+                        "archive-url",
+                        offSite.toString(),
+                        "archive-upload-interval",
+                        "250ms",
+                        "archive-rehearsal-interval",
+                        "2s"),
                 List.of());
         Path key = RecoveryKey.file(old.resolve("pki"));
         var random = new Random(55);
         var recorded = new TreeMap<Long, Map<String, String>>();
-        try (var server = Running.start(cluster)) {
-            await().atMost(LIMIT)
+        try (var server = start(cluster)) {
+            patiently()
                     .until(() -> {
                         var status = new CommandRun();
                         var _ = status.run("status", "--dir=" + old);
@@ -79,33 +76,34 @@ final class ArchiveIT {
                                 .toString()
                                 .matches("(?s).*newest off-site change: \\d+ s ago.*");
                     });
-            server.call("POST", SECRETS, "{'metadata':{'name':'s'},'data':{'a':'b2xk'}}");
+            server.require("POST", SECRETS, "{'metadata':{'name':'s'},'data':{'a':'b2xk'}}");
             for (int i = 0; i < 200; i++) {
                 String name = "m" + random.nextInt(15);
                 if (random.nextInt(4) == 0) {
-                    server.call("DELETE", MAPS + "/" + name, "");
+                    int status = server.send("DELETE", MAPS + "/" + name, "").status();
+                    assertTrue(status == 200 || status == 404, () -> status + " for " + name);
                 } else {
                     String map = "{'metadata':{'name':'%s'},'data':{'a':'%d'}}".formatted(name, i);
-                    boolean exists = server.call("GET", MAPS + "/" + name, "").has("data");
-                    server.call(exists ? "PUT" : "POST", exists ? MAPS + "/" + name : MAPS, map);
+                    boolean exists = server.exists(MAPS + "/" + name);
+                    server.require(exists ? "PUT" : "POST", exists ? MAPS + "/" + name : MAPS, map);
                 }
-                JsonNode list = server.call("GET", MAPS, "");
+                JsonNode list = server.get(MAPS);
                 recorded.put(list.at("/metadata/resourceVersion").asLong(), versions(list));
             }
-            server.call("DELETE", SECRETS + "/s", "");
+            server.require("DELETE", SECRETS + "/s", "");
             assertTrue(
                     run("secrets", "rotate", "--new-key", "--dir=" + old)
                             .contains("keep the old values until they expire"));
-            await().atMost(LIMIT)
+            patiently()
                     .until(() ->
                             ArchiveSource.stretches(new ArchiveUrl.Directory(offSite))
                                             .getLast()
                                             .lastRevision()
                                     >= recorded.lastKey());
             Instant written = Instant.now();
-            await().atMost(LIMIT)
+            patiently()
                     .untilAsserted(() -> {
-                        JsonNode status = server.call("GET", ArchiveRoutes.STATUS, "");
+                        JsonNode status = server.get(ArchiveRoutes.STATUS);
                         for (String field : List.of("/rehearsed", "/offSite/rehearsed")) {
                             assertTrue(
                                     Instant.parse(
@@ -146,10 +144,9 @@ final class ArchiveIT {
         assertFalse(Files.exists(fresh));
         run(restore.apply("--to-revision=" + revisions.getFirst()));
         var ancestor = ArchiveSource.stretches(new ArchiveUrl.Directory(offSite));
-        try (var server = Running.start(LocalCluster.forThisProcess(fresh, 1))) {
-            assertEquals(
-                    recorded.get(revisions.getFirst()), versions(server.call("GET", MAPS, "")));
-            assertEquals("b2xk", server.call("GET", SECRETS + "/s", "").at("/data/a").asString());
+        try (var server = start(TestCluster.of(fresh, 1).withProcessFiles())) {
+            assertEquals(recorded.get(revisions.getFirst()), versions(server.get(MAPS)));
+            assertEquals("b2xk", server.get(SECRETS + "/s").at("/data/a").asString());
             run("backup", "purge", "--yes", "--dir=" + fresh);
         }
         var both = ArchiveSource.stretches(new ArchiveUrl.Directory(offSite));
@@ -211,45 +208,10 @@ final class ArchiveIT {
         return command.out + "\n" + command.err;
     }
 
-    record Running(Server plane, HttpClient http, String address) implements AutoCloseable {
-        static Running start(LocalCluster cluster) throws IOException {
-            cluster.processes().register("server-1", ProcessHandle.current());
-            var admin = cluster.admin();
-            var config = cluster.configuration("server-1");
-            var server =
-                    new Running(
-                            Server.open(config, InstantSource.system(), new SecureRandom()),
-                            HttpClient.newBuilder()
-                                    .sslContext(
-                                            TlsContexts.mutual(
-                                                    admin.ca(), admin.certificate(), admin.key()))
-                                    .build(),
-                            "https://" + config.apiBind());
-            await().atMost(LIMIT)
-                    .ignoreExceptions()
-                    .until(() ->
-                            server.call("GET", "/trireme/v1/status", "").path("ready").asBoolean()
-                                    && server.call("GET", MAPS, "").path("items").size() > 0);
-            return server;
-        }
-
-        JsonNode call(String method, String path, String body)
-                throws IOException, InterruptedException {
-            var request =
-                    HttpRequest.newBuilder(URI.create(address + path))
-                            .header("Content-Type", "application/json")
-                            .method(
-                                    method,
-                                    HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
-            var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-            assertTrue(response.statusCode() < 300 || response.statusCode() == 404, response::body);
-            return JsonMapper.shared().readTree(response.body());
-        }
-
-        @Override
-        public void close() {
-            http.close();
-            plane.close();
-        }
+    /** Waits for the namespace's own ConfigMap too, which every recorded list has. */
+    private static TestCluster start(TestCluster cluster) throws IOException {
+        cluster.start();
+        eventually().until(() -> cluster.exists(MAPS + "/kube-root-ca.crt"));
+        return cluster;
     }
 }

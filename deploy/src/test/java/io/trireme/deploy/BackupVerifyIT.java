@@ -1,6 +1,7 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.TestCluster.eventually;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -9,9 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.client.ApiCall;
-import io.trireme.client.http.HttpTransport;
-import io.trireme.client.http.HttpTransportConfig;
-import io.trireme.client.tls.TlsContexts;
 import io.trireme.config.ArchiveUrl;
 import io.trireme.config.pki.EncryptionKey;
 import io.trireme.config.pki.RecoveryKey;
@@ -19,7 +17,6 @@ import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.machine.cluster.LocalSettings;
 import io.trireme.protection.archive.ArchiveSource;
 import io.trireme.protection.backup.RestorePoint;
-import io.trireme.server.Server;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -33,13 +30,9 @@ import tools.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -66,18 +59,14 @@ final class BackupVerifyIT {
                         .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         production.configureBlocking(false);
         offSite = Files.createDirectory(site.resolve("off-site"));
-        cluster = LocalCluster.forThisProcess(site.resolve("cluster"), 1);
+        var servers = TestCluster.of(site.resolve("cluster"), 1);
+        cluster = servers.files();
         LocalSettings.change(cluster, Map.of("archive-url", offSite.toString()), List.of());
         var config = cluster.configuration("server-1");
         key = Files.copy(RecoveryKey.file(config.pkiDir()), site.resolve("key"));
-        var admin = cluster.admin();
-        var tls = TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
-        try (var _ = Server.open(config, InstantSource.system(), new SecureRandom());
-                var api =
-                        new HttpTransport(
-                                HttpTransportConfig.of(
-                                        List.of(URI.create("https://" + config.apiBind())), tls))) {
-            var patiently = await().atMost(Duration.ofMinutes(1)).ignoreExceptions();
+        try (var _ = servers.start()) {
+            var api = servers.transport();
+            var patiently = eventually();
             patiently.untilAsserted(() -> assertTrue(lastRevision() > 0));
             patiently.until(() -> api.call(ApiCall.get("/api/v1/namespaces/default")).success());
             var secret =

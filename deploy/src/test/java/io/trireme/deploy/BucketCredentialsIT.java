@@ -1,50 +1,40 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.TestCluster.FIRST;
+import static io.trireme.deploy.TestCluster.patiently;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.config.ConfigSource;
 import io.trireme.config.pki.RecoveryKey;
-import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.machine.cluster.LocalSettings;
-import io.trireme.operations.RunnerStarter;
 import io.trireme.protection.archive.TestBucket;
-import io.trireme.server.Server;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /** A single server gets new credentials for its bucket while it runs. */
 @Tag("minio")
+@Tag("programs")
 final class BucketCredentialsIT {
     @TempDir private Path directory;
     private Path configuration;
 
     @Test
     void wrongKeyIsRejectedAndNewKeyNeedsNoRestart() throws Exception {
-        var cluster = LocalCluster.forThisProcess(directory.resolve("cluster"), 1);
+        var cluster = TestCluster.of(directory.resolve("cluster"), 1);
         configuration = cluster.configurationFile("server-1");
         try (var bucket = new TestBucket(directory.resolve("minio"), "first-password")) {
             String url = bucket.url("first-password").toString();
-            LocalSettings.change(cluster, Map.of("archive-url", url), List.of());
-            var loaded = new ConfigSource(configuration, List.of()).load();
-            try (var _ =
-                    Server.open(
-                            loaded,
-                            InstantSource.system(),
-                            new SecureRandom(),
-                            RunnerStarter.EMBEDDED)) {
-                await().atMost(Duration.ofMinutes(2))
+            LocalSettings.change(cluster.files(), Map.of("archive-url", url), List.of());
+            try (var _ = cluster.openFollowingSettings(FIRST)) {
+                patiently()
                         .untilAsserted(() ->
                                 run(
                                         0,
@@ -80,7 +70,7 @@ final class BucketCredentialsIT {
                         "backup",
                         "verify",
                         "--work=" + directory,
-                        "--recovery-key=" + RecoveryKey.file(loaded.config().pkiDir()));
+                        "--recovery-key=" + RecoveryKey.file(cluster.files().pkiFolder()));
             }
         }
     }

@@ -1,6 +1,8 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.TestCluster.FIRST;
+import static io.trireme.deploy.TestCluster.patiently;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,7 +16,6 @@ import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
 import io.trireme.config.store.StoreSettings;
-import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.server.Server;
 import io.trireme.store.Bytes;
 import io.trireme.store.StoreException;
@@ -26,19 +27,19 @@ import jdk.management.VirtualThreadSchedulerMXBean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 
 /** The work that must continue while no virtual thread can run. */
+@Isolated
 @Timeout(300)
 final class BusyCarriersIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -53,11 +54,11 @@ final class BusyCarriersIT {
 
     @Test
     void platformThreadWritesWhileTheSenderOfAnEntryHasNoCarrier() throws Exception {
-        var cluster = LocalCluster.forThisProcess(directory, 1);
-        var config = cluster.configuration(cluster.layout().servers().getFirst().name());
+        var cluster = TestCluster.of(directory, 1);
+        var config = cluster.configuration(FIRST);
         var put = Transaction.put(Bytes.utf8("key"), Bytes.utf8("value"));
         try (var store = RatisStore.open(StoreSettings.of(config), new MetricRegistry())) {
-            await().atMost(LIMIT)
+            patiently()
                     .ignoreExceptionsInstanceOf(StoreException.class)
                     .untilAsserted(() -> store.commit(put));
             var before = store.currentRevision();
@@ -69,7 +70,7 @@ final class BusyCarriersIT {
                     });
             try {
                 hold(carriers - 1);
-                await().atMost(LIMIT).until(() -> held.getCount() == 1);
+                patiently().until(() -> held.getCount() == 1);
                 Thread.startVirtualThread(stuck);
                 held.await();
 
@@ -85,17 +86,17 @@ final class BusyCarriersIT {
 
     @Test
     void serverStaysReadyAndRenewsItsLease() throws Exception {
-        var cluster = LocalCluster.forThisProcess(directory, 1);
-        var config = cluster.configuration(cluster.layout().servers().getFirst().name());
-        var admin = cluster.admin();
+        var cluster = TestCluster.of(directory, 1);
+        var config = cluster.configuration(FIRST);
+        var admin = cluster.files().admin();
         var http =
                 HttpTransportConfig.of(
                         List.of(URI.create("https://" + config.ownApi())),
                         TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key()));
-        try (var server = Server.open(config, InstantSource.system(), new SecureRandom());
+        try (var server = cluster.open(FIRST);
                 var api = HttpTransport.oneOfMany(http, LIMIT)) {
             var account = ApiCall.get("/api/v1/namespaces/default/serviceaccounts/default");
-            await().atMost(LIMIT)
+            patiently()
                     .ignoreException(ApiUnreachableException.class)
                     .until(() -> api.call(account).success());
             server.ready().get();
@@ -115,7 +116,7 @@ final class BusyCarriersIT {
     private static void awaitRenewal(Server server) {
         var since = Instant.now();
         var leases = new ApiClient(server.dryRuns()).resource(Lease.class);
-        await().atMost(LIMIT)
+        patiently()
                 .until(() ->
                         leases.require("kube-system", "kube-controller-manager")
                                 .getSpec()

@@ -1,6 +1,8 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.TestCluster.FIRST;
+import static io.trireme.deploy.TestCluster.patiently;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
@@ -11,18 +13,13 @@ import io.trireme.config.HostPort;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.pki.ClusterPki;
 import io.trireme.config.pki.Credential;
-import io.trireme.machine.cluster.LocalCluster;
-import io.trireme.server.Server;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Map;
 
 import javax.net.ssl.SSLSocket;
@@ -33,7 +30,7 @@ final class CertificateReloadIT {
 
     @Test
     void renewedCertificatesAreServedAndOpenConnectionsStay() throws Exception {
-        var cluster = LocalCluster.forThisProcess(directory, 1);
+        var cluster = TestCluster.of(directory, 1);
         ServerConfig config = cluster.configuration("server-1");
         var api = config.certificates().get(0);
         var ports =
@@ -44,7 +41,7 @@ final class CertificateReloadIT {
                         config.raftBind(),
                         config.certificates().get(2),
                         config.etcd().orElseThrow().bind());
-        try (var _ = Server.open(config, InstantSource.system(), new SecureRandom());
+        try (var _ = cluster.open(FIRST);
                 var open = connect(api, config.apiBind())) {
             assertEquals("HTTP/1.1 200 OK", livez(open));
             var command = new CommandRun();
@@ -56,8 +53,7 @@ final class CertificateReloadIT {
 
             for (var port : ports.entrySet()) {
                 X509Certificate renewed = Credential.read(port.getKey()).chain().getFirst();
-                await().atMost(Duration.ofMinutes(1))
-                        .until(() -> renewed.equals(presented(port.getKey(), port.getValue())));
+                patiently().until(() -> renewed.equals(presented(port.getKey(), port.getValue())));
             }
             assertNotEquals(
                     Credential.read(api).chain().getFirst(),

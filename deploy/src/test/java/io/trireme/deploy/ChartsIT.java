@@ -1,8 +1,10 @@
 package io.trireme.deploy;
 
-import static io.trireme.deploy.AddonCluster.assertContains;
-import static io.trireme.deploy.AddonCluster.call;
-import static io.trireme.deploy.AddonCluster.eventually;
+import static io.trireme.deploy.TestCluster.FIRST;
+import static io.trireme.deploy.TestCluster.LIMIT;
+import static io.trireme.deploy.TestCluster.assertContains;
+import static io.trireme.deploy.TestCluster.call;
+import static io.trireme.deploy.TestCluster.eventually;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -16,11 +18,14 @@ import io.trireme.api.codec.Json;
 import io.trireme.config.ConfigException;
 import io.trireme.config.admin.AdminClient;
 import io.trireme.deploy.helm.Helm;
+import io.trireme.node.linux.Commands;
 import io.trireme.operations.addons.AddonRoutes;
 import io.trireme.operations.addons.Change;
 import io.trireme.operations.addons.ManifestFiles;
+import io.trireme.store.Bytes;
+import io.trireme.store.Transaction;
 
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,6 +39,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -49,40 +55,38 @@ final class ChartsIT {
     private static final String NOTES = "src/test/resources/charts/notes";
 
     @TempDir private static Path directory;
-    private static final AddonCluster cluster = new AddonCluster();
+    @AutoClose private static TestCluster cluster;
+    private static AddonCommands addons;
 
     @BeforeAll
     static void start() throws IOException {
-        cluster.start(directory, 1);
-        cluster.load(Path.of("src/test/resources/released/0.4.0/charts.txt"));
+        cluster = TestCluster.started(directory.resolve("cluster"), 1);
+        load(Path.of("src/test/resources/released/0.4.0/charts.txt"));
+        addons = AddonCommands.onceAllowed(cluster.start());
         eventually().until(() -> cluster.exists(maps("stored") + "notes"));
     }
 
-    @AfterAll
-    static void stop() {
-        cluster.close();
-    }
-
     @Test
+    @Tag("programs")
     void chartIsInstalledUpgradedAndRemovedWithoutLosingData() throws Exception {
         repeatsTheInstallHooksAfterAFailure();
         String password = secret("password");
 
         assertContains(
                 "secret/login, from shop/templates/objects.yaml: password, url",
-                cluster.addon(78, "add", CHART, "--set=tag=two", "--yes"));
+                addons.run(78, "add", CHART, "--set=tag=two", "--yes"));
         upgradesWithAPinnedPassword(password);
         assertEquals("db://" + password + "@two", secret("url"));
         assertTrue(cluster.exists(SHOP + "secrets/only-in-one"));
-        assertContains("pass them again", cluster.addon(78, "add", CHART, "--yes"));
+        assertContains("pass them again", addons.run(78, "add", CHART, "--yes"));
 
-        assertContains("--hooks runs it", cluster.addon(0, "remove", "shop", "--dry-run"));
+        assertContains("--hooks runs it", addons.run(0, "remove", "shop", "--dry-run"));
         var removal = inBackground(0, "remove", "shop", "--hooks", "--yes");
         JsonNode erase = awaitPod("erase");
         assertTrue(cluster.exists(SETTINGS));
         end(erase, 0);
         assertContains("is removed", removal.get());
-        assertFalse(cluster.exists(SETTINGS) || cluster.helm("list", "-n=shop").contains("shop"));
+        assertFalse(cluster.exists(SETTINGS) || helm("list", "-n=shop").contains("shop"));
         assertEquals(password, secret("password"));
         assertTrue(cluster.exists(CARTS) && cluster.exists(SHOP + "secrets/only-in-one"));
     }
@@ -91,7 +95,7 @@ final class ChartsIT {
         String[] install = {"add", CHART, "--version=1.0.0", "-n=shop", "--yes"};
         var failing = inBackground(1, install);
         JsonNode migrate = awaitPod("migrate");
-        assertContains("another change of shop is in progress", cluster.addon(78, install));
+        assertContains("another change of shop is in progress", addons.run(78, install));
         end(migrate, 3);
         assertContains("pre-install", failing.get());
         awaitPhase("shop", "FAILED");
@@ -104,7 +108,7 @@ final class ChartsIT {
         assertEquals(
                 "{'lookup':'Active','ownKind':'true','removedApi':'false','tag':'one'}",
                 cluster.get(SETTINGS).path("data").toString().replace('"', '\''));
-        assertContains("shop-1.0.0", cluster.helm("list", "-n=shop"));
+        assertContains("shop-1.0.0", helm("list", "-n=shop"));
     }
 
     private void upgradesWithAPinnedPassword(String password) throws Exception {
@@ -132,6 +136,7 @@ final class ChartsIT {
     }
 
     @Test
+    @Tag("programs")
     void changeBesideAGeneratedValueIsRejectedOrApplied() throws Exception {
         addNotes(0, "beside", "--set=host=old");
 
@@ -145,19 +150,19 @@ final class ChartsIT {
     }
 
     @Test
+    @Tag("programs")
     void takeoverOfAReleaseRemovesFieldsAndKeepsClaimsUntilAsked() throws Exception {
-        cluster.helm(
-                "install", "taken", NOTES, "-n=taken", "--create-namespace", "--set=password=a");
+        helm("install", "taken", NOTES, "-n=taken", "--create-namespace", "--set=password=a");
         assertContains("pass them again", addNotes(78, "taken"));
 
         addNotes(0, "taken", "--set=password=a", "--set=debug=false", "--set=claim=false");
         assertFalse(deployment("taken").path("spec").toString().contains("SKIP_LOGIN"));
         assertFalse(claim("taken").path("metadata").has("deletionTimestamp"));
 
-        assertContains("persistentvolumeclaim taken/notes was kept", cluster.addon(0, "list"));
+        assertContains("persistentvolumeclaim taken/notes was kept", addons.run(0, "list"));
         assertContains(
                 "it belongs to the add-on taken",
-                cluster.addon(
+                addons.run(
                         1,
                         "add",
                         "--chart=" + NOTES,
@@ -166,12 +171,13 @@ final class ChartsIT {
                         "--set=password=a",
                         "--yes"));
 
-        cluster.addon(0, "remove", "taken", "--delete-data", "--yes");
+        addons.run(0, "remove", "taken", "--delete-data", "--yes");
         assertFalse(cluster.exists("/api/v1/namespaces/taken/persistentvolumeclaims/notes"));
         assertTrue(cluster.exists(maps("taken") + "pre-delete"));
     }
 
     @Test
+    @Tag("programs")
     void deleteDataDoesNotReachALaterRevisionOfTheUsersOwnHelm() throws Exception {
         addNotes(0, "own", "--set=password=a", "--delete-data");
         var keep =
@@ -179,15 +185,11 @@ final class ChartsIT {
                         "PATCH",
                         "/api/v1/namespaces/own/persistentvolumeclaims/notes",
                         "metadata: {annotations: {helm.sh/resource-policy: keep}}");
-        assertEquals(
-                200,
-                cluster.client()
-                        .call(keep.withHeader("content-type", "application/merge-patch+json"))
-                        .status());
+        assertEquals(200, cluster.client().call(keep).status());
 
-        cluster.helm("upgrade", "own", NOTES, "-n=own", "--set=password=a,claim=false");
+        helm("upgrade", "own", NOTES, "-n=own", "--set=password=a,claim=false");
 
-        eventually().until(() -> cluster.addon(0, "list").contains("own: Helm's revision is not"));
+        eventually().until(() -> addons.run(0, "list").contains("own: Helm's revision is not"));
         assertFalse(claim("own").path("metadata").has("deletionTimestamp"));
     }
 
@@ -206,6 +208,7 @@ final class ChartsIT {
     }
 
     @Test
+    @Tag("programs")
     void unknownFieldIsAcceptedWhereHelmAcceptsIt() throws Exception {
         var install =
                 new ArrayList<>(
@@ -219,7 +222,7 @@ final class ChartsIT {
         if (!isHelm3()) {
             install.add("--server-side=false");
         }
-        cluster.helm(install.toArray(String[]::new));
+        helm(install.toArray(String[]::new));
 
         addNotes(0, "lax", "--set=password=a", "--set=extra.dta=a", "--set=host=new");
 
@@ -239,14 +242,14 @@ final class ChartsIT {
         assertFalse(deployment("stored").toString().contains("trireme"));
         assertFalse(cluster.exists(maps("stored") + "pre-install"));
         assertTrue(cluster.exists(maps("stored") + "pre-upgrade"));
-        assertContains("Handed over", cluster.helm("history", "stored", "-n=stored"));
+        assertContains("Handed over", helm("history", "stored", "-n=stored"));
 
         addNotes(0, "stored", "--set=password=first", "--set=debug=false");
         assertFalse(deployment("stored").path("spec").toString().contains("SKIP_LOGIN"));
 
         assertContains(
                 "keep configmap stored/pre-upgrade",
-                cluster.addon(0, "remove", "stored", "--yes").replaceAll(" +", " "));
+                addons.run(0, "remove", "stored", "--yes").replaceAll(" +", " "));
         assertFalse(
                 cluster.exists(maps("stored") + "notes")
                         || cluster.exists(maps("stored") + "pre-delete"));
@@ -258,9 +261,9 @@ final class ChartsIT {
     void storedChartWaitsForItsUnfinishedHookAndKeepsItsDeleteHook() throws Exception {
         awaitPhase("halted", "FAILED");
         assertFalse(cluster.exists(maps("halted") + "notes"));
-        assertContains("the chart halted has unfinished hooks", cluster.upgradeCheck());
+        assertContains("the chart halted has unfinished hooks", upgradeCheck());
 
-        cluster.addon(0, "remove", "halted", "--hooks", "--yes");
+        addons.run(0, "remove", "halted", "--hooks", "--yes");
 
         assertTrue(cluster.exists(maps("halted") + "pre-delete"));
     }
@@ -285,7 +288,7 @@ final class ChartsIT {
         cluster.client().send(AdminClient.jsonPost(AddonRoutes.ADDONS, submission));
 
         assertEquals("skip", Json.parse(plan).at("/steps/0/action").asString());
-        eventually().until(() -> cluster.addon(0, "list").contains("late: Helm has not finished"));
+        eventually().until(() -> addons.run(0, "list").contains("late: Helm has not finished"));
         assertFalse(cluster.get(path).toString().contains("trireme.io/addon"));
     }
 
@@ -310,14 +313,13 @@ final class ChartsIT {
                         .getMessage());
 
         assertFalse(
-                cluster.exists("/api/v1/namespaces/bad")
-                        || cluster.addon(0, "list").contains("bad"));
+                cluster.exists("/api/v1/namespaces/bad") || addons.run(0, "list").contains("bad"));
     }
 
     private static void assertRejected(int exitCode, String cause, String argument) {
         assertContains(
                 cause,
-                cluster.addon(exitCode, "add", CHART, "--name=bad", "-n=bad", "--yes", argument));
+                addons.run(exitCode, "add", CHART, "--name=bad", "-n=bad", "--yes", argument));
     }
 
     private static String addNotes(int exitCode, String name, String... arguments) {
@@ -330,17 +332,17 @@ final class ChartsIT {
                                 "-n=" + name,
                                 "--yes"));
         all.addAll(List.of(arguments));
-        return cluster.addon(exitCode, all.toArray(String[]::new));
+        return addons.run(exitCode, all.toArray(String[]::new));
     }
 
     private static Future<String> inBackground(int exitCode, String... arguments) {
-        var command = new FutureTask<>(() -> cluster.addon(exitCode, arguments));
+        var command = new FutureTask<>(() -> addons.run(exitCode, arguments));
         Thread.ofVirtual().name("command").start(command);
         return command;
     }
 
-    private static boolean isHelm3() throws IOException, InterruptedException {
-        return cluster.helm("version", "--short").startsWith("v3");
+    private static boolean isHelm3() throws InterruptedException {
+        return helm("version", "--short").startsWith("v3");
     }
 
     private static String maps(String namespace) {
@@ -371,22 +373,44 @@ final class ChartsIT {
                         .formatted(exitCode == 0 ? "Succeeded" : "Failed", exitCode);
         var patch =
                 call(
-                                "PATCH",
-                                SHOP + "pods/" + pod.at("/metadata/name").asString() + "/status",
-                                status)
-                        .withHeader("content-type", "application/merge-patch+json");
+                        "PATCH",
+                        SHOP + "pods/" + pod.at("/metadata/name").asString() + "/status",
+                        status);
         assertEquals(200, cluster.client().call(patch).status());
     }
 
     private static void awaitPhase(String addon, String phase) {
         eventually()
                 .until(
-                        () -> cluster.status(addon),
+                        () -> addons.status(addon),
                         one -> one.path("phase").asString().equals(phase));
     }
 
     private static String secret(String key) throws InterruptedException {
         return new String(
                 cluster.get(SHOP + "secrets/login").path("data").path(key).binaryValue(), UTF_8);
+    }
+
+    /** Stops the server, and stores the file's lines of a key and its value. */
+    private static void load(Path fixture) throws IOException {
+        var store = cluster.openStore(FIRST);
+        for (String line : Files.readAllLines(fixture)) {
+            String[] entry = line.split(" ", 2);
+            var put = Transaction.put(Bytes.utf8(entry[0]), Bytes.utf8(entry[1]));
+            eventually().until(() -> store.commit(put).succeeded());
+        }
+    }
+
+    /** Runs the real helm as the administrator, and returns its output. */
+    private static String helm(String... arguments) throws InterruptedException {
+        var helm = List.of("helm", "--kubeconfig=" + cluster.kubeconfig());
+        var cache = Map.of("KUBECACHEDIR", directory.resolve("cache").toString());
+        return new Commands(helm, cache, Integer.MAX_VALUE).run(List.of(arguments), "", LIMIT);
+    }
+
+    private static String upgradeCheck() {
+        var command = new CommandRun();
+        var _ = command.run("upgrade", "check", FIRST, "--dir=" + cluster.files().folder());
+        return command.out.toString() + command.err;
     }
 }

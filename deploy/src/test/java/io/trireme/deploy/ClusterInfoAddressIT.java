@@ -1,5 +1,9 @@
 package io.trireme.deploy;
 
+import static io.trireme.deploy.TestCluster.FIRST;
+import static io.trireme.deploy.TestCluster.eventually;
+import static io.trireme.deploy.TestCluster.patiently;
+
 import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -7,19 +11,15 @@ import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.config.HostPort;
 import io.trireme.config.ServerConfig;
-import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.operations.join.JoinClient;
 import io.trireme.operations.join.JoinObjects;
-import io.trireme.server.Server;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 
@@ -30,9 +30,9 @@ final class ClusterInfoAddressIT {
     @Test
     void addressFollowsTheServerUnlessAnOperatorHasChangedIt(@TempDir Path directory)
             throws Exception {
-        var cluster = LocalCluster.forThisProcess(directory, 1);
+        var cluster = TestCluster.of(directory, 1);
         ServerConfig config = cluster.configuration("server-1");
-        try (var _ = open(config);
+        try (var _ = cluster.open(FIRST);
                 var admin = connect(config)) {
             // As after a restore of an earlier release's data.
             JoinObjects.ensure(admin.api(), new HostPort("lost.invalid", 6443), config.clientCa());
@@ -40,7 +40,7 @@ final class ClusterInfoAddressIT {
         }
 
         String moved = "localhost:" + config.apiBind().port();
-        try (var _ = open(cluster.configuration("server-1", "--api-advertise=" + moved));
+        try (var _ = cluster.open(FIRST, "--api-advertise=" + moved);
                 var admin = connect(config)) {
             awaitAddress(admin, moved);
 
@@ -58,18 +58,14 @@ final class ClusterInfoAddressIT {
         }
     }
 
-    private static Server open(ServerConfig config) throws IOException {
-        return Server.open(config, InstantSource.system(), new SecureRandom());
-    }
-
     private static JoinClient connect(ServerConfig config) throws IOException {
         var admin = JoinClient.asAdmin(List.of(JoinClient.url(config.apiBind())), config.pkiDir());
-        await().atMost(LIMIT).ignoreExceptions().untilAsserted(admin::requireReady);
+        eventually().untilAsserted(admin::requireReady);
         return admin;
     }
 
     private static void awaitAddress(JoinClient admin, String address) {
-        await().atMost(LIMIT).until(() -> kubeconfig(admin).contains("https://" + address));
+        patiently().until(() -> kubeconfig(admin).contains("https://" + address));
     }
 
     private static String kubeconfig(JoinClient admin) throws InterruptedException {

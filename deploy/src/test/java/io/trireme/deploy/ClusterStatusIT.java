@@ -20,7 +20,6 @@ import io.trireme.config.admin.AdminClient;
 import io.trireme.config.admin.ClientErrorException;
 import io.trireme.config.admin.Endpoint;
 import io.trireme.config.admin.RemoteCluster;
-import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.operations.status.ServerStatus;
 import io.trireme.operations.status.ServerStatus.State;
 import io.trireme.operations.status.StatusReader;
@@ -28,7 +27,6 @@ import io.trireme.operations.upgrade.Build;
 import io.trireme.operations.upgrade.PackageFormat;
 import io.trireme.operations.upgrade.PackageInfo;
 import io.trireme.operations.upgrade.UpgradeClient;
-import io.trireme.server.Server;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -40,9 +38,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -61,8 +57,7 @@ final class ClusterStatusIT {
     private static final String EVENTS = "/trireme/v1/events";
 
     @TempDir private Path directory;
-    private LocalCluster cluster;
-    private final Map<String, Server> servers = new TreeMap<>();
+    private TestCluster cluster;
     private final Map<String, HttpTransport> clients = new TreeMap<>();
 
     /** The lines of a watch so far, and its end. */
@@ -78,16 +73,16 @@ final class ClusterStatusIT {
     @AfterEach
     void stop() {
         clients.values().forEach(HttpTransport::close);
-        servers.values().forEach(Server::close);
+        cluster.close();
     }
 
     @Test
     void everyServerReportsTheClusterWithAndWithoutAQuorum() throws Exception {
-        cluster = LocalCluster.forThisProcess(directory, 3);
-        for (var member : cluster.layout().servers()) {
-            start(member.name());
+        cluster = TestCluster.of(directory, 3);
+        for (String name : cluster.names()) {
+            start(name);
         }
-        var names = new ArrayList<>(servers.keySet());
+        var names = new ArrayList<>(cluster.names());
         names.forEach(this::awaitHealthy);
         JsonNode store =
                 await().atMost(LIMIT)
@@ -129,7 +124,7 @@ final class ClusterStatusIT {
                         event -> is(event, "election") && event.path("term").asLong() > term);
         assertEquals(0, get(survivor, CLUSTER).at("/quorum/failuresTolerated").asInt());
 
-        servers.remove(names.getLast()).close();
+        cluster.close(names.getLast());
         events.awaitLine(event -> is(event, "quorum-lost"));
         agesKeepGrowing(survivor, leader);
         assertEquals("unavailable", get(survivor, CLUSTER).at("/verdict/health").asString());
@@ -180,7 +175,7 @@ final class ClusterStatusIT {
     private List<State> statesThrough(String name, String token) throws Exception {
         var user =
                 new Credentials.Snapshot(
-                        TlsContexts.trusting(Files.readAllBytes(cluster.admin().ca())),
+                        TlsContexts.trusting(Files.readAllBytes(cluster.ca())),
                         Map.of("authorization", "Bearer " + token));
         var remote =
                 new RemoteCluster(
@@ -231,7 +226,7 @@ final class ClusterStatusIT {
     private void stopEndingItsWatches(String name) throws Exception {
         var watches = List.of(watch(name, CLUSTER), watch(name, EVENTS));
         watches.forEach(watch -> watch.awaitLine(_ -> true));
-        servers.remove(name).close();
+        cluster.close(name);
         for (Watch watch : watches) {
             // A stream that the server cut off instead would fail.
             watch.end().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
@@ -268,7 +263,7 @@ final class ClusterStatusIT {
                 new HttpTransport(
                         HttpTransportConfig.of(
                                 List.of(address(name)),
-                                TlsContexts.trusting(Files.readAllBytes(cluster.admin().ca()))))) {
+                                TlsContexts.trusting(Files.readAllBytes(cluster.ca()))))) {
             for (String path :
                     List.of(CLUSTER, EVENTS, CLUSTER + "?watch=true", EVENTS + "?watch=true")) {
                 for (var expected : Map.of(operator, 200, other, 403, "wrong", 401).entrySet()) {
@@ -284,9 +279,8 @@ final class ClusterStatusIT {
     }
 
     private void start(String name) throws IOException {
-        var config = cluster.configuration(name, "--backup-dir=" + directory.resolve("backups"));
-        servers.put(name, Server.open(config, InstantSource.system(), new SecureRandom()));
-        var admin = cluster.admin();
+        cluster.open(name, "--backup-dir=" + directory.resolve("backups"));
+        var admin = cluster.files().admin();
         var tls = TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
         clients.computeIfAbsent(
                 name, _ -> new HttpTransport(HttpTransportConfig.of(List.of(address(name)), tls)));

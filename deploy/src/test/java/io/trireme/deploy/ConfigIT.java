@@ -1,6 +1,9 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.TestCluster.assertContains;
+import static io.trireme.deploy.TestCluster.eventually;
+import static io.trireme.deploy.TestCluster.patiently;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -11,18 +14,14 @@ import io.trireme.client.ApiResponse;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
-import io.trireme.config.ConfigSource;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.SettingsCopy;
 import io.trireme.config.pki.Credential;
 import io.trireme.config.pki.Issued;
 import io.trireme.config.pki.PrivateFolder;
-import io.trireme.machine.cluster.LocalCluster;
-import io.trireme.operations.RunnerStarter;
 import io.trireme.operations.settings.SettingsAdoptedException;
-import io.trireme.server.Server;
 
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,9 +33,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -54,19 +51,13 @@ final class ConfigIT {
             "apiVersion: apiserver.config.k8s.io/v1\nkind: AuthenticationConfiguration\n";
 
     @TempDir private Path directory;
-    private LocalCluster cluster;
+    @AutoClose private TestCluster cluster;
     private List<String> names;
-    private final Map<String, Server> servers = new TreeMap<>();
-
-    @AfterEach
-    void stop() {
-        servers.values().forEach(Server::close);
-    }
 
     @Test
     void settingsReachEveryServerAndOutlastTheQuorum() throws Exception {
-        cluster = LocalCluster.forThisProcess(directory, 3);
-        names = cluster.layout().servers().stream().map(one -> one.name()).toList();
+        cluster = TestCluster.of(directory, 3);
+        names = cluster.names();
         // One path with another content on the last server, as after an edit on one machine.
         Path policy = directory.resolve("policy.yaml");
         Path authentication = Files.writeString(directory.resolve("authn.yaml"), AUTHENTICATION);
@@ -77,11 +68,9 @@ final class ConfigIT {
                     "audit-policy-file: %s\nauthentication-config: %s\n"
                             .formatted(policy, authentication),
                     StandardOpenOption.APPEND);
-            start(name);
+            cluster.openFollowingSettings(name);
         }
-        for (Server server : servers.values()) {
-            server.ready().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-        }
+        cluster.awaitReady();
 
         reportsDrift();
         plansAPoolOfOneAddress();
@@ -95,34 +84,39 @@ final class ConfigIT {
     }
 
     private void reportsDrift() {
-        await().atMost(LIMIT)
-                .untilAsserted(() -> assertHas("(content 2)", run(1, "config", "diff")));
+        patiently()
+                .untilAsserted(
+                        () -> assertContains("(content 2)", cluster.run(1, "config", "diff")));
         // Its exit code is 1 here: on loopback, it cannot find the other servers' ports.
         var status = new CommandRun();
         var _ = status.run("status", "--config=" + cluster.configurationFile(names.getFirst()));
-        assertHas("warning: the servers differ in audit-policy-file", status.out.toString());
+        assertContains("warning: the servers differ in audit-policy-file", status.out.toString());
     }
 
     /** It also waits for the cluster version that a plan needs, which follows readiness. */
     private void plansAPoolOfOneAddress() {
         String pool = "load-balancer-pool=192.0.2.7-192.0.2.7";
-        await().atMost(LIMIT)
+        patiently()
                 .untilAsserted(() ->
-                        assertHas(
+                        assertContains(
                                 "becomes 192.0.2.7-192.0.2.7",
-                                run(0, "config", "set", pool, "--dry-run")));
+                                cluster.run(0, "config", "set", pool, "--dry-run")));
     }
 
     private void rejectsBadInput() throws IOException {
-        assertHas("ServiceCIDR", run(78, "config", "set", "service-cidr=10.1.0.0/16"));
-        assertHas("must be a number", run(78, "config", "set", "backup-retention=many"));
-        assertHas("shorter than lease-duration", run(78, "config", "set", "lease-duration=2s"));
-        assertHas(
+        assertContains("ServiceCIDR", cluster.run(78, "config", "set", "service-cidr=10.1.0.0/16"));
+        assertContains(
+                "must be a number", cluster.run(78, "config", "set", "backup-retention=many"));
+        assertContains(
+                "shorter than lease-duration",
+                cluster.run(78, "config", "set", "lease-duration=2s"));
+        assertContains(
                 "no such file",
-                run(78, "config", "set", "token-file=" + directory.resolve("none")));
-        assertHas(
+                cluster.run(78, "config", "set", "token-file=" + directory.resolve("none")));
+        assertContains(
                 "ReadWritePaths=",
-                run(78, "config", "set", "archive-url=" + directory.resolve("none").toUri()));
+                cluster.run(
+                        78, "config", "set", "archive-url=" + directory.resolve("none").toUri()));
         Path wrong = Files.writeString(directory.resolve("wrong.yaml"), "kind: Wrong\n");
         for (String key :
                 List.of(
@@ -135,20 +129,20 @@ final class ConfigIT {
                         "admission-control-config-file",
                         "scheduler-config",
                         "encryption-provider-config")) {
-            assertHas(wrong.toString(), run(78, "config", "set", key + "=" + wrong));
+            assertContains(wrong.toString(), cluster.run(78, "config", "set", key + "=" + wrong));
         }
-        assertHas(
+        assertContains(
                 "credentials",
-                run(
+                cluster.run(
                         78,
                         "config",
                         "set",
                         "archive-url=s3://bucket?endpoint=http://127.0.0.1:1&credentials="
                                 + wrong));
-        assertHas(
+        assertContains(
                 "restart " + names.getFirst(),
-                run(0, "config", "set", "lease-duration=9s", "--dry-run"));
-        assertHas("No operation has run", run(0, "operation", "status"));
+                cluster.run(0, "config", "set", "lease-duration=59s", "--dry-run"));
+        assertContains("No operation has run", cluster.run(0, "operation", "status"));
     }
 
     private void setsLive() throws Exception {
@@ -174,26 +168,25 @@ final class ConfigIT {
         String printed = command.out + "" + command.err;
         var report = JsonMapper.shared().readTree(command.out.toString());
         assertEquals("FINISHED", report.at("/operation/progress/phase").asString());
-        assertHas(directory.toString(), report.path("cluster").asString());
-        assertHas("Cluster: " + report.path("cluster").asString(), printed);
-        assertHas("not both", run(2, "restart", "--wait=5", "--no-wait"));
-        assertHas("without a restart", printed);
+        assertContains(directory.toString(), report.path("cluster").asString());
+        assertContains("Cluster: " + report.path("cluster").asString(), printed);
+        assertContains("not both", cluster.run(2, "restart", "--wait=5", "--no-wait"));
+        assertContains("without a restart", printed);
         // This request carries the token while the policy that records bodies is in force.
-        assertHas("Nothing to do", run(0, set));
+        assertContains("Nothing to do", cluster.run(0, set));
         for (String name : names) {
             assertEquals(200, callWithToken(name));
             Path log = cluster.configuration(name).audit().log().orElseThrow();
-            await().atMost(LIMIT)
-                    .ignoreExceptions()
+            eventually()
                     .until(() -> Files.readString(log).contains("\"level\":\"RequestResponse\""));
-            await().atMost(LIMIT)
-                    .until(() -> Files.readString(log).contains("\"username\":\"ann\""));
+            patiently().until(() -> Files.readString(log).contains("\"username\":\"ann\""));
             assertFalse(Files.readString(log).contains(TOKEN));
         }
-        String shown = run(0, "config", "get");
+        String shown = cluster.run(0, "config", "get");
         assertTrue(shown.matches("(?s).*backup-retention +3 +cluster setting +all.*"), shown);
-        assertFalse((printed + run(0, "config", "get", "--all", "-o", "json")).contains(TOKEN));
-        assertHas("No differences", run(0, "config", "diff"));
+        assertFalse(
+                (printed + cluster.run(0, "config", "get", "--all", "-o", "json")).contains(TOKEN));
+        assertContains("No differences", cluster.run(0, "config", "diff"));
         assertNotInData();
     }
 
@@ -212,30 +205,36 @@ final class ConfigIT {
                         directory.resolve("next.yaml"),
                         AUTHENTICATION + "anonymous: {enabled: false}\n");
         String setting = "authentication-config=" + file;
-        assertHas("restart " + names.getFirst(), run(0, "config", "set", setting, "--dry-run"));
+        assertContains(
+                "restart " + names.getFirst(),
+                cluster.run(0, "config", "set", setting, "--dry-run"));
 
         Files.writeString(file, AUTHENTICATION + "jwt: []\n");
-        assertHas("without a restart", run(0, "config", "set", setting, "--yes"));
+        assertContains("without a restart", cluster.run(0, "config", "set", setting, "--yes"));
 
-        await().atMost(LIMIT)
+        patiently()
                 .until(() ->
                         new String(call(names.getLast(), "/metrics").body(), StandardCharsets.UTF_8)
                                 .contains("automatic_reloads_total{status=\"success\"} 1"));
     }
 
     private void addsACertificateName() throws IOException {
-        assertHas("without a port", run(78, "config", "set", "tls-san=k8s.example.org:6443"));
-        assertHas("DNS name or an IP address", run(78, "config", "set", "tls-san=192.0.2.300"));
-        assertHas("tls-san=k8s.example.org", warningsOfKubeconfig("k8s.example.org"));
+        assertContains(
+                "without a port", cluster.run(78, "config", "set", "tls-san=k8s.example.org:6443"));
+        assertContains(
+                "DNS name or an IP address",
+                cluster.run(78, "config", "set", "tls-san=192.0.2.300"));
+        assertContains("tls-san=k8s.example.org", warningsOfKubeconfig("k8s.example.org"));
 
-        assertHas(
+        assertContains(
                 "without a restart",
-                run(0, "config", "set", "tls-san=k8s.example.org, *.lb.example.org", "--yes"));
+                cluster.run(
+                        0, "config", "set", "tls-san=k8s.example.org, *.lb.example.org", "--yes"));
 
         assertEquals(
                 "",
                 warningsOfKubeconfig("K8s.example.org") + warningsOfKubeconfig("a.lb.example.org"));
-        var admin = cluster.admin();
+        var admin = cluster.files().admin();
         var sockets =
                 TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key()).getSocketFactory();
         for (String name : names) {
@@ -259,23 +258,29 @@ final class ConfigIT {
     }
 
     private void unsets() {
-        assertHas("becomes 8 (default)", run(0, "config", "unset", "backup-retention", "--yes"));
+        assertContains(
+                "becomes 8 (default)",
+                cluster.run(0, "config", "unset", "backup-retention", "--yes"));
         assertEquals(8, cluster.configuration(names.getLast()).backups().retention());
-        assertHas("is not set for the cluster", run(0, "config", "unset", "backup-retention"));
+        assertContains(
+                "is not set for the cluster",
+                cluster.run(0, "config", "unset", "backup-retention"));
     }
 
     private void serverWithoutACopyTakesTheStores() throws Exception {
         String name = names.getLast();
         ServerConfig config = cluster.configuration(name);
-        servers.remove(name).close();
+        cluster.close(name);
         Files.delete(SettingsCopy.file(config.pkiDir(), name));
         PrivateFolder.delete(SettingsCopy.directory(config.pkiDir(), name));
 
         Throwable reason;
         try {
-            start(name);
             // Its store has applied the settings only after the start.
-            reason = servers.get(name).fault().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+            reason =
+                    cluster.openFollowingSettings(name)
+                            .fault()
+                            .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         } catch (SettingsAdoptedException e) {
             reason = e;
         }
@@ -286,24 +291,12 @@ final class ConfigIT {
     }
 
     private void startsWithoutAQuorum() throws Exception {
-        servers.values().forEach(Server::close);
-        servers.clear();
+        cluster.close();
 
-        start(names.getLast());
+        cluster.openFollowingSettings(names.getLast());
 
-        await().atMost(LIMIT).ignoreExceptions().until(() -> callWithToken(names.getLast()) == 200);
-        assertHas("cluster setting", run(0, "config", "get", "token-file"));
-    }
-
-    private void start(String name) throws IOException {
-        var loaded = new ConfigSource(cluster.configurationFile(name), List.of()).load();
-        servers.put(
-                name,
-                Server.open(
-                        loaded,
-                        InstantSource.system(),
-                        new SecureRandom(),
-                        RunnerStarter.EMBEDDED));
+        eventually().until(() -> callWithToken(names.getLast()) == 200);
+        assertContains("cluster setting", cluster.run(0, "config", "get", "token-file"));
     }
 
     private int callWithToken(String name) throws Exception {
@@ -320,21 +313,6 @@ final class ConfigIT {
             var headers = new TreeMap<>(Map.of("authorization", "Bearer " + TOKEN));
             return client.call(new ApiCall("GET", path, headers, new byte[0]));
         }
-    }
-
-    private String run(int exitCode, String... arguments) {
-        var command = new CommandRun();
-        String dir = "--dir=" + directory;
-        int code =
-                command.run(
-                        Stream.concat(Stream.of(arguments), Stream.of(dir)).toArray(String[]::new));
-        String printed = command.out + "" + command.err;
-        assertEquals(exitCode, code, printed);
-        return printed;
-    }
-
-    private static void assertHas(String part, String text) {
-        assertTrue(text.contains(part), text);
     }
 
     private static String policy(String level) {

@@ -1,6 +1,8 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.TestCluster.FIRST;
+import static io.trireme.deploy.TestCluster.patiently;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -17,12 +19,9 @@ import ch.qos.logback.core.FileAppender;
 
 import com.codahale.metrics.MetricRegistry;
 
-import io.trireme.client.tls.TlsContexts;
 import io.trireme.config.ConfigException;
 import io.trireme.config.pki.EncryptionKey;
 import io.trireme.config.store.StoreSettings;
-import io.trireme.machine.cluster.LocalCluster;
-import io.trireme.server.Server;
 import io.trireme.store.Bytes;
 import io.trireme.store.Transaction;
 import io.trireme.store.ratis.RatisStore;
@@ -35,15 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -52,7 +44,6 @@ import java.util.stream.Stream;
 /** Follows a canary Secret through a real server's files, log, metrics and backups. */
 @Timeout(300)
 final class EncryptionIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final String SECRETS = "/api/v1/namespaces/default/secrets";
 
     /** Has no repetition, so that compression leaves it readable. */
@@ -83,8 +74,8 @@ final class EncryptionIT {
 
     @Test
     void newClusterNeverWritesTheCanary() throws Exception {
-        try (var server = Running.start(root.resolve("new"))) {
-            server.writeCanaries();
+        try (var server = start(TestCluster.of(root.resolve("new"), 1))) {
+            writeCanaries(server);
         }
         assertEquals(List.of(), filesWithCanary());
     }
@@ -95,14 +86,13 @@ final class EncryptionIT {
         Path keyFile = EncryptionKey.file(old.resolve("pki"));
         String dir = "--dir=" + old;
         String backup = root.resolve("backup").toString();
-        var cluster = LocalCluster.forThisProcess(old, 1);
+        var cluster = TestCluster.of(old, 1);
         Files.delete(keyFile);
-        try (var server = Running.start(cluster)) {
+        try (var server = start(cluster)) {
             // Wait for the first backup: a rotation does not erase the plaintext in a backup.
-            await().atMost(LIMIT).until(() -> said("status", dir).contains("Level 1 needs a copy"));
-            server.writeCanaries();
-            await().atMost(LIMIT)
-                    .until(() -> said("status", dir).contains("not encrypted at rest"));
+            patiently().until(() -> said("status", dir).contains("Level 1 needs a copy"));
+            writeCanaries(server);
+            patiently().until(() -> said("status", dir).contains("not encrypted at rest"));
             assertEquals(1, command.run("secrets", "status", dir));
             assertNotEquals(List.of(), filesWithCanary(old.resolve("server-1/data/raft")));
 
@@ -110,14 +100,14 @@ final class EncryptionIT {
 
             assertEquals(0, command.run("secrets", "status", dir), command.out::toString);
             assertEquals(0, command.run("backup", "create", backup, dir), command.err::toString);
-            assertFalse(hasCanary(server.call("GET", "/metrics", "").body()));
-            server.assertCanariesAreServed();
+            assertFalse(hasCanary(server.text("/metrics")));
+            assertCanariesAreServed(server);
         }
         assertEquals(List.of(), filesWithCanary());
         String needs = "needs the encryption key " + EncryptionKey.readAll(keyFile).getFirst().id();
 
         Path saved = Files.move(keyFile, root.resolve("saved.key"));
-        var missing = assertThrows(ConfigException.class, () -> open(cluster).close());
+        var missing = assertThrows(ConfigException.class, () -> cluster.open(FIRST).close());
         assertTrue(missing.getMessage().contains(needs), missing.getMessage());
         assertEquals(0, command.run(restore(backup, "--dry-run")), command.err::toString);
         Files.delete(root.resolve("old.encryption.key"));
@@ -130,7 +120,7 @@ final class EncryptionIT {
     }
 
     private void useRestoredClusterWithADamagedValue() throws Exception {
-        var cluster = LocalCluster.forThisProcess(root.resolve("restored"), 1);
+        var cluster = TestCluster.of(root.resolve("restored"), 1);
         var config = cluster.configuration("server-1");
         try (var store = RatisStore.open(StoreSettings.of(config), new MetricRegistry())) {
             store.commit(
@@ -138,14 +128,14 @@ final class EncryptionIT {
                             Bytes.utf8("/registry/core/secrets/default/damaged"),
                             Bytes.utf8("k8s:enc:aesgcm:v1:unknown:0123456789")));
         }
-        try (var server = Running.start(cluster)) {
-            server.assertCanariesAreServed();
+        try (var server = start(cluster)) {
+            assertCanariesAreServed(server);
             String damaged = SECRETS + "/damaged";
-            assertTrue(server.call("GET", SECRETS, "").body().contains("trireme.io/undecryptable"));
-            assertEquals(500, server.call("GET", damaged, "").statusCode());
-            assertEquals(500, server.call("PUT", damaged, secret("damaged", "")).statusCode());
-            assertEquals(200, server.call("DELETE", damaged, "").statusCode());
-            assertEquals(404, server.call("GET", damaged, "").statusCode());
+            assertTrue(server.text(SECRETS).contains("trireme.io/undecryptable"));
+            assertEquals(500, server.send("GET", damaged, "").status());
+            assertEquals(500, server.send("PUT", damaged, secret("damaged", "")).status());
+            assertEquals(200, server.send("DELETE", damaged, "").status());
+            assertEquals(404, server.send("GET", damaged, "").status());
         }
     }
 
@@ -194,64 +184,25 @@ final class EncryptionIT {
         return found;
     }
 
-    private static Server open(LocalCluster cluster) throws IOException {
-        return Server.open(
-                cluster.configuration("server-1"), InstantSource.system(), new SecureRandom());
+    private static TestCluster start(TestCluster cluster) throws IOException {
+        return cluster.withProcessFiles().start();
     }
 
-    private record Running(Server plane, HttpClient http, String address) implements AutoCloseable {
-        static Running start(Path directory) throws IOException {
-            return start(LocalCluster.forThisProcess(directory, 1));
-        }
+    /** A small one, one too large for the watch cache, a deleted one, and a conflict. */
+    private static void writeCanaries(TestCluster server) throws InterruptedException {
+        server.create(SECRETS, secret("small", ""));
+        assertEquals(409, server.send("POST", SECRETS, secret("small", "")).status());
+        server.create(SECRETS, secret("large", "x".repeat(900_000)));
+        server.create(SECRETS, secret("deleted", ""));
+        server.require("DELETE", SECRETS + "/deleted", "");
+        assertCanariesAreServed(server);
+    }
 
-        static Running start(LocalCluster cluster) throws IOException {
-            cluster.processes().register("server-1", ProcessHandle.current());
-            var admin = cluster.admin();
-            var tls = TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
-            var server =
-                    new Running(
-                            open(cluster),
-                            HttpClient.newBuilder().sslContext(tls).build(),
-                            "https://" + cluster.configuration("server-1").apiBind());
-            await().atMost(LIMIT)
-                    .ignoreExceptions()
-                    .until(() -> server.call("GET", "/readyz", "").statusCode() == 200);
-            return server;
-        }
-
-        /** A small one, one too large for the watch cache, a deleted one, and a conflict. */
-        void writeCanaries() throws IOException, InterruptedException {
-            assertEquals(201, call("POST", SECRETS, secret("small", "")).statusCode());
-            assertEquals(409, call("POST", SECRETS, secret("small", "")).statusCode());
-            assertEquals(
-                    201, call("POST", SECRETS, secret("large", "x".repeat(900_000))).statusCode());
-            assertEquals(201, call("POST", SECRETS, secret("deleted", "")).statusCode());
-            assertEquals(200, call("DELETE", SECRETS + "/deleted", "").statusCode());
-            assertCanariesAreServed();
-        }
-
-        void assertCanariesAreServed() throws IOException, InterruptedException {
-            assertEquals(3, call("GET", SECRETS, "").body().split(ENCODED, -1).length);
-            String stored = call("GET", SECRETS + "/small", "").body();
-            assertTrue(stored.contains(ENCODED), stored);
-            // An update that changes nothing keeps the resourceVersion.
-            assertEquals(stored, call("PUT", SECRETS + "/small", stored).body());
-        }
-
-        HttpResponse<String> call(String method, String path, String body)
-                throws IOException, InterruptedException {
-            return http.send(
-                    HttpRequest.newBuilder(URI.create(address + path))
-                            .header("Content-Type", "application/json")
-                            .method(method, HttpRequest.BodyPublishers.ofString(body))
-                            .build(),
-                    HttpResponse.BodyHandlers.ofString());
-        }
-
-        @Override
-        public void close() {
-            http.close();
-            plane.close();
-        }
+    private static void assertCanariesAreServed(TestCluster server) throws InterruptedException {
+        assertEquals(3, server.text(SECRETS).split(ENCODED, -1).length);
+        String stored = server.get(SECRETS + "/small").toString();
+        assertTrue(stored.contains(ENCODED), stored);
+        // An update that changes nothing keeps the resourceVersion.
+        assertEquals(stored, server.require("PUT", SECRETS + "/small", stored).toString());
     }
 }

@@ -1,6 +1,8 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.TestCluster.FIRST;
+import static io.trireme.deploy.TestCluster.patiently;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,7 +14,6 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
 import io.trireme.api.volume.CsiVolumeId;
@@ -21,23 +22,14 @@ import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ListOptions;
 import io.trireme.client.ObjectKey;
-import io.trireme.client.http.HttpTransport;
-import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.client.lease.FenceDeclaration;
-import io.trireme.client.tls.TlsContexts;
-import io.trireme.machine.cluster.LocalCluster;
-import io.trireme.server.Server;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.List;
@@ -46,7 +38,6 @@ import java.util.concurrent.Callable;
 
 /** A fenced pod's CSI volume on a server in this process. The test plays the nodes. */
 final class FencedVolumeIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final CsiVolumeId VOLUME = new CsiVolumeId("driver", "disk");
     private static final ObjectKey LEASE = new ObjectKey("kube-node-lease", "a");
 
@@ -55,23 +46,13 @@ final class FencedVolumeIT {
 
     @Test
     void volumeMovesOnceItsNodeHasConfirmedARecoveredGuard() throws Exception {
-        var cluster = LocalCluster.forThisProcess(directory, 1);
-        var admin = cluster.admin();
-        var address = URI.create("https://" + cluster.configuration("server-1").apiBind());
-        var tls = TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
-        try (var transport = new HttpTransport(HttpTransportConfig.of(List.of(address), tls))) {
-            client = new ApiClient(transport);
-            String uid;
-            try (var _ = open(cluster)) {
-                awaitServer(() ->
-                        client.resource(ServiceAccount.class)
-                                .find("default", "default")
-                                .isPresent());
-                createNodesAndVolume();
-                uid = createPod("a");
-                awaitAttachment("a");
-                guard(uid, Duration.ofHours(1));
-            }
+        try (var cluster = TestCluster.started(directory, 1, "--node-monitor-grace-period=1h")) {
+            client = cluster.client();
+            createNodesAndVolume();
+            String uid = createPod("a");
+            awaitAttachment("a");
+            guard(uid, Duration.ofHours(1));
+            cluster.close(FIRST);
 
             var command = new CommandRun();
             assertEquals(
@@ -82,39 +63,24 @@ final class FencedVolumeIT {
                             "--config=" + directory.resolve("server-1/server.yaml")),
                     command.err::toString);
 
-            try (var _ = open(cluster)) {
-                awaitServer(() ->
-                        client.resource(Node.class)
-                                .require("", "a")
-                                .getStatus()
-                                .getVolumesInUse()
-                                .contains(VOLUME.uniqueName()));
-                assertTrue(
-                        FenceDeclaration.of(client.resource(Lease.class).require(LEASE))
-                                .restored());
+            cluster.open(FIRST);
+            awaitServer(() ->
+                    client.resource(Node.class)
+                            .require("", "a")
+                            .getStatus()
+                            .getVolumesInUse()
+                            .contains(VOLUME.uniqueName()));
+            assertTrue(FenceDeclaration.of(client.resource(Lease.class).require(LEASE)).restored());
 
-                guard(uid, Duration.ofSeconds(1));
-                await().atMost(LIMIT)
-                        .until(() -> client.resource(Pod.class).find("default", "db").isEmpty());
-                createPod("b");
-                awaitAttachment("b");
-            }
+            guard(uid, Duration.ofSeconds(1));
+            patiently().until(() -> client.resource(Pod.class).find("default", "db").isEmpty());
+            createPod("b");
+            awaitAttachment("b");
         }
     }
 
-    private static Server open(LocalCluster cluster) throws IOException {
-        return Server.open(
-                cluster.configuration(
-                        "server-1",
-                        "--backup-interval=0",
-                        "--archive-retention=0",
-                        "--node-monitor-grace-period=1h"),
-                InstantSource.system(),
-                new SecureRandom());
-    }
-
     private static void awaitServer(Callable<Boolean> condition) {
-        await().atMost(LIMIT)
+        patiently()
                 .ignoreExceptionsMatching(e ->
                         e instanceof ApiUnreachableException || e instanceof ApiClientException)
                 .until(condition);
@@ -171,7 +137,7 @@ final class FencedVolumeIT {
     }
 
     private void awaitAttachment(String node) {
-        await().atMost(LIMIT)
+        patiently()
                 .untilAsserted(() ->
                         assertEquals(
                                 List.of(node),

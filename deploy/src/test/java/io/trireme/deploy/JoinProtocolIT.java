@@ -1,6 +1,9 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.TestCluster.FIRST;
+import static io.trireme.deploy.TestCluster.eventually;
+import static io.trireme.deploy.TestCluster.patiently;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -57,23 +60,21 @@ import java.util.stream.Stream;
 
 /** The token and kubeconfig commands and the join routes, against one server in this process. */
 final class JoinProtocolIT {
-    private static final Duration LIMIT = Duration.ofSeconds(90);
 
     @TempDir static Path folder;
 
     private static ServerConfig config;
-    private static Server server;
+    private static TestCluster server;
     private static JoinClient admin;
     private static JoinClient stranger;
 
     @BeforeAll
     static void start() throws Exception {
-        config = LocalCluster.forThisProcess(folder, 1).configuration("server-1");
-
-        server = Server.open(config, InstantSource.system(), new SecureRandom());
+        server = TestCluster.of(folder, 1).start();
+        config = server.configuration(FIRST);
         var urls = List.of(JoinClient.url(config.apiBind()));
         admin = JoinClient.asAdmin(urls, config.pkiDir());
-        await().atMost(LIMIT).ignoreExceptions().untilAsserted(admin::requireReady);
+        eventually().untilAsserted(admin::requireReady);
         stranger =
                 new JoinClient(
                         urls,
@@ -156,13 +157,13 @@ final class JoinProtocolIT {
                         new SecretBuilder(original)
                                 .addToStringData("expiration", "2999-01-01T00:00:00Z")
                                 .build());
-        await().atMost(LIMIT)
+        patiently()
                 .untilAsserted(() ->
                         assertRejected(
                                 403, "cannot join a server", () -> stranger.setup(token, request)));
 
         run("token", "revoke", token.text());
-        await().atMost(LIMIT)
+        patiently()
                 .untilAsserted(() -> assertRejected(401, "", () -> stranger.check(token, request)));
 
         Secret _ =
@@ -225,7 +226,7 @@ final class JoinProtocolIT {
                                         .addNewAddress("192.0.2.99", "InternalIP")
                                         .endStatus()
                                         .build());
-        await().atMost(LIMIT)
+        patiently()
                 .untilAsserted(() ->
                         assertRejected(
                                 409,
@@ -262,8 +263,7 @@ final class JoinProtocolIT {
     @Test
     void anyoneCanReadClusterInfoWithTheTokensSignature() {
         String key = "jws-kubeconfig-" + create("--worker").bootstrap().id();
-        await().atMost(LIMIT)
-                .ignoreExceptions()
+        eventually()
                 .untilAsserted(() -> {
                     var data =
                             stranger.api()
@@ -342,9 +342,7 @@ final class JoinProtocolIT {
     }
 
     private static void awaitValid(JoinToken token) {
-        await().atMost(LIMIT)
-                .ignoreExceptions()
-                .untilAsserted(() -> stranger.check(token, machine("new", "")));
+        eventually().untilAsserted(() -> stranger.check(token, machine("new", "")));
     }
 
     private static String run(String... arguments) {

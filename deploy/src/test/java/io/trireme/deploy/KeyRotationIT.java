@@ -1,13 +1,13 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.TestCluster.patiently;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.config.pki.EncryptionKey;
 import io.trireme.config.pki.RecoveryKey;
-import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.machine.cluster.LocalSettings;
 import io.trireme.protection.archive.ArchiveRoutes;
 import io.trireme.protection.encryption.SecretsRoutes;
@@ -20,7 +20,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +28,6 @@ import java.util.stream.Stream;
 /** The life of a cluster's keys on one real server, with a directory as its off-site archive. */
 @Timeout(400)
 final class KeyRotationIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final String SECRETS = "/api/v1/namespaces/default/secrets";
     private static final String PROVIDERS =
             """
@@ -48,10 +46,12 @@ final class KeyRotationIT {
     void everyMomentRestoresAndNoneSilentlyBringsBackTheOldKey() throws Exception {
         Path offSite = Files.createDirectory(root.resolve("off-site"));
         Path providers = Files.writeString(root.resolve("providers.yaml"), PROVIDERS);
-        var cluster = LocalCluster.forThisProcess(root.resolve("old"), 1);
+        var cluster = TestCluster.of(root.resolve("old"), 1);
         LocalSettings.change(
-                cluster,
+                cluster.files(),
                 Map.of(
+                        "archive-upload-interval",
+                        "250ms",
                         "archive-url",
                         offSite.toString(),
                         "encryption-provider-config",
@@ -60,16 +60,13 @@ final class KeyRotationIT {
         Path newKey = root.resolve("old/pki/recovery.key");
         Path oldKey = Files.copy(newKey, root.resolve("old.key"));
         String early;
-        try (var server = ArchiveIT.Running.start(cluster)) {
-            await().atMost(LIMIT)
-                    .until(() ->
-                            server.call("GET", ArchiveRoutes.STATUS, "")
-                                    .at("/offSite/newest")
-                                    .isString());
-            server.call("POST", "/api/v1/nodes", "{'metadata':{'name':'production'}}");
+        try (var server = cluster.withProcessFiles().start()) {
+            patiently()
+                    .until(() -> server.get(ArchiveRoutes.STATUS).at("/offSite/newest").isString());
+            server.require("POST", "/api/v1/nodes", "{'metadata':{'name':'production'}}");
             early =
                     "--to-revision="
-                            + server.call(
+                            + server.require(
                                             "POST",
                                             SECRETS,
                                             "{'metadata':{'name':'s'},'data':{'a':'b2xk'}}")
@@ -95,21 +92,21 @@ final class KeyRotationIT {
                 RecoveryKey.read(newKey), RecoveryKey.read(root.resolve("both/pki/recovery.key")));
 
         restore("drill", oldKey, early, "--drill");
-        var drill = LocalCluster.forThisProcess(root.resolve("drill"), 1);
+        var drill = TestCluster.of(root.resolve("drill"), 1);
         assertEquals(
                 Optional.empty(), drill.configuration("server-1").backups().archive().offSite());
-        try (var server = ArchiveIT.Running.start(drill)) {
-            assertEquals("b2xk", server.call("GET", SECRETS + "/s", "").at("/data/a").asString());
-            assertEquals(0, server.call("GET", "/api/v1/nodes", "").required("items").size());
-            await().atMost(LIMIT).until(() -> warnsOfTheKey(server));
+        try (var server = drill.withProcessFiles().start()) {
+            assertEquals("b2xk", server.get(SECRETS + "/s").at("/data/a").asString());
+            assertEquals(0, server.get("/api/v1/nodes").required("items").size());
+            patiently().until(() -> warnsOfTheKey(server));
             String json = run("drill", "secrets", "rotate-recovery-key", "--yes", "-o", "json");
             // The mapper rejects text after the document.
             assertTrue(JsonMapper.shared().readTree(json).has("operation"));
-            await().atMost(LIMIT).until(() -> !warnsOfTheKey(server));
+            patiently().until(() -> !warnsOfTheKey(server));
         }
     }
 
-    private void newKeyWaitsForTheArchive(ArchiveIT.Running server, Path offSite) throws Exception {
+    private void newKeyWaitsForTheArchive(TestCluster server, Path offSite) throws Exception {
         long generation = generation(server);
         Path away = Files.move(offSite, root.resolve("away"));
 
@@ -128,12 +125,12 @@ final class KeyRotationIT {
         Files.move(away, offSite);
     }
 
-    private static long generation(ArchiveIT.Running server) throws Exception {
-        return server.call("GET", SecretsRoutes.STATUS, "").required("generation").asLong();
+    private static long generation(TestCluster server) throws Exception {
+        return server.get(SecretsRoutes.STATUS).required("generation").asLong();
     }
 
-    private static boolean warnsOfTheKey(ArchiveIT.Running server) throws Exception {
-        return server.call("GET", "/trireme/v1/cluster", "")
+    private static boolean warnsOfTheKey(TestCluster server) throws Exception {
+        return server.get("/trireme/v1/cluster")
                 .path("warnings")
                 .toString()
                 .contains("brought back the recovery key");

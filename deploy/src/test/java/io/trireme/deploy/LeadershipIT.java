@@ -1,11 +1,11 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.TestCluster.patiently;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.toCollection;
 import static java.util.stream.Collectors.toSet;
 
@@ -13,36 +13,29 @@ import com.codahale.metrics.MetricRegistry;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
-import io.trireme.api.codec.Json;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.Fence;
 import io.trireme.client.http.HttpTransport;
-import io.trireme.client.http.HttpTransportConfig;
-import io.trireme.client.tls.TlsContexts;
-import io.trireme.deploy.embedded.EmbeddedControlPlane;
 import io.trireme.election.ElectionConfig;
 import io.trireme.election.LeaderElector;
 import io.trireme.election.LeadershipListener;
 
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-
-import tools.jackson.databind.JsonNode;
+import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.MatchResult;
@@ -51,25 +44,18 @@ import java.util.stream.Stream;
 
 /** One server in this process, and clients that know nothing of it but its HTTPS address. */
 final class LeadershipIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    private static EmbeddedControlPlane server;
+    @TempDir private static Path directory;
+    @AutoClose private static TestCluster server;
     private static HttpTransport transport;
     private static ApiClient client;
     private final List<LeaderElector> electors = new ArrayList<>();
 
     @BeforeAll
-    static void start() throws IOException, InterruptedException {
-        server = EmbeddedControlPlane.open();
-        var tls = TlsContexts.mutual(server.ca(), server.certificate(), server.key());
-        transport = new HttpTransport(HttpTransportConfig.of(List.of(server.address()), tls));
+    static void start() throws IOException {
+        server = TestCluster.started(directory, 1);
+        transport = server.transport();
         client = new ApiClient(transport);
-    }
-
-    @AfterAll
-    static void stop() {
-        transport.close();
-        server.close();
     }
 
     @AfterEach
@@ -81,14 +67,14 @@ final class LeadershipIT {
     void programsElectTheirLeaderOverHttps() {
         var first = new Worker();
         var leader = stand("a", first);
-        await().atMost(LIMIT).until(() -> first.terms.size() == 1);
+        patiently().until(() -> first.terms.size() == 1);
         var second = new Worker();
         var standby = stand("b", second);
-        await().atMost(LIMIT).until(() -> standby.leadership().holder().equals("a"));
+        patiently().until(() -> standby.leadership().holder().equals("a"));
 
         leader.close();
 
-        await().atMost(LIMIT).until(() -> second.terms.size() == 1);
+        patiently().until(() -> second.terms.size() == 1);
         var late = client.withFence(first.terms.getFirst()).resource(ConfigMap.class);
         var refused = assertThrows(ApiClientException.class, () -> late.create(map("x")));
         assertTrue(refused.isConflict(), refused::toString);
@@ -141,27 +127,27 @@ final class LeadershipIT {
 
     @Test
     void leadersAndMembersAreTold() throws InterruptedException {
-        await().atMost(LIMIT)
+        patiently()
                 .until(() ->
-                        get("/trireme/v1/leaders")
+                        server.get("/trireme/v1/leaders")
                                         .path("roles")
                                         .valueStream()
                                         .filter(one -> !one.path("token").isNull())
                                         .filter(one -> !one.path("leader").isNull())
                                         .count()
                                 == 2);
-        var leaders = get("/trireme/v1/leaders");
+        var leaders = server.get("/trireme/v1/leaders");
         assertEquals("server-1", leaders.at("/store/leader").asString());
         assertTrue(leaders.path("quorum").asBoolean());
-        assertEquals("leader", get("/trireme/v1/members").at("/members/0/role").asString());
+        assertEquals("leader", server.get("/trireme/v1/members").at("/members/0/role").asString());
         assertEquals(404, client.call(ApiCall.get("/trireme/v1/other")).status());
 
         String documents = "/paths/trireme~1v1/serverRelativeURL";
-        var described = get(get("/openapi/v3").at(documents).asString());
+        var described = server.get(server.get("/openapi/v3").at(documents).asString());
         assertTrue(described.path("paths").has("/trireme/v1/leaders"));
         assertTrue(described.path("paths").has("/trireme/v1/members"));
 
-        await().atMost(LIMIT)
+        patiently()
                 .until(
                         LeadershipIT::metrics,
                         metrics ->
@@ -175,7 +161,7 @@ final class LeadershipIT {
     }
 
     private static String metrics() throws InterruptedException {
-        return new String(client.call(ApiCall.get("/metrics")).body(), UTF_8);
+        return server.text("/metrics");
     }
 
     @Test
@@ -206,7 +192,7 @@ final class LeadershipIT {
     /** A role of its own, since who may see the leaders need not see the cluster's objects. */
     @Test
     void operatorsMayReadLeadersAndMembers() throws InterruptedException {
-        post(
+        server.create(
                 "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
                 """
                 {"metadata":{"name":"ops"},"subjects":[{"kind":"User","name":"ann",
@@ -215,13 +201,13 @@ final class LeadershipIT {
                 """);
 
         for (String path : List.of("/trireme/v1/leaders", "/trireme/v1/members")) {
-            await().atMost(LIMIT).until(() -> allowed("ann", path));
+            patiently().until(() -> allowed("ann", path));
             assertEquals(false, allowed("bob", path), path);
         }
     }
 
     private static boolean allowed(String user, String path) throws InterruptedException {
-        return post(
+        return server.create(
                         "/apis/authorization.k8s.io/v1/subjectaccessreviews",
                         """
                         {"spec":{"user":"%s","nonResourceAttributes":{"verb":"get",
@@ -230,19 +216,5 @@ final class LeadershipIT {
                                 .formatted(user, path))
                 .at("/status/allowed")
                 .asBoolean();
-    }
-
-    private static JsonNode get(String path) throws InterruptedException {
-        var answer = client.call(ApiCall.get(path));
-        assertEquals(200, answer.status(), path);
-        return Json.parse(answer.body());
-    }
-
-    private static JsonNode post(String path, String body) throws InterruptedException {
-        var headers = new TreeMap<String, String>();
-        headers.put("content-type", "application/json");
-        var answer = client.call(new ApiCall("POST", path, headers, body.getBytes(UTF_8)));
-        assertEquals(201, answer.status(), () -> new String(answer.body(), UTF_8));
-        return Json.parse(answer.body());
     }
 }

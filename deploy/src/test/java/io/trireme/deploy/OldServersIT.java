@@ -1,6 +1,5 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,10 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trireme.config.HostPort;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.admin.RejectedException;
-import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.machine.install.OldServers;
-import io.trireme.operations.join.JoinClient;
-import io.trireme.server.Server;
 import io.trireme.store.Bytes;
 import io.trireme.store.Transaction;
 import io.trireme.store.memory.InMemoryStore;
@@ -27,9 +23,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.UUID;
 
@@ -72,20 +66,14 @@ final class OldServersIT {
 
     @Test
     void restoreIsRefusedOnlyAtTheAddressOfAWorkingClustersMember() throws Exception {
-        var cluster = LocalCluster.forThisProcess(root.resolve("old"), 1);
+        var cluster = TestCluster.of(root.resolve("old"), 1);
         ServerConfig member = cluster.configuration("server-1");
         ServerConfig restored =
                 cluster.configuration("server-1", "--cluster-id=" + UUID.randomUUID());
         var old = OldServers.read(backupWith(member.apiBind()));
-        try (var _ = Server.open(member, InstantSource.system(), new SecureRandom());
-                var admin =
-                        JoinClient.asAdmin(
-                                List.of(JoinClient.url(member.apiBind())), member.pkiDir())) {
-            await().atMost(Duration.ofMinutes(2))
-                    .ignoreExceptions()
-                    .untilAsserted(admin::requireReady);
+        try (var _ = cluster.start()) {
             ServerConfig elsewhere =
-                    LocalCluster.forThisProcess(root.resolve("new"), 1)
+                    TestCluster.of(root.resolve("new"), 1)
                             .configuration("server-1", "--pki-dir=" + member.pkiDir());
 
             assertDoesNotThrow(() -> old.requireNoQuorumWith(elsewhere));

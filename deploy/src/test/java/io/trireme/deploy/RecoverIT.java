@@ -1,6 +1,7 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.TestCluster.patiently;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -34,7 +35,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,14 +65,14 @@ final class RecoverIT {
     }
 
     private static void write(Store store, String value) {
-        await().atMost(Duration.ofMinutes(1))
+        patiently()
                 .ignoreExceptionsInstanceOf(StoreException.class)
                 .untilAsserted(() -> store.commit(Transaction.put(KEY, Bytes.utf8(value))));
         requireValue(store, value);
     }
 
     private static void requireValue(Store store, String value) {
-        await().atMost(Duration.ofMinutes(1))
+        patiently()
                 .ignoreExceptionsInstanceOf(StoreException.class)
                 .untilAsserted(() ->
                         assertEquals(
@@ -86,9 +86,11 @@ final class RecoverIT {
 
     @Test
     void onlyTheBestRespondingServerOfAMinorityRecovers() throws IOException {
-        try (var members = LocalMembers.of(directory, 5)) {
+        try (var members = TestCluster.of(directory, 5)) {
             var stores =
-                    IntStream.rangeClosed(1, 5).mapToObj(i -> members.open("server-" + i)).toList();
+                    IntStream.rangeClosed(1, 5)
+                            .mapToObj(i -> members.openStore("server-" + i))
+                            .toList();
             stores.forEach(store -> write(store, "first"));
             write(stores.getFirst(), "received");
             members.close(SURVIVOR);
@@ -114,7 +116,7 @@ final class RecoverIT {
             assertEquals(
                     0, command.run(recover("--yes", "--address=127.0.0.2")), command.err::toString);
 
-            RatisStore store = members.open(SURVIVOR);
+            RatisStore store = members.openStore(SURVIVOR);
             requireValue(store, "received");
             write(store, "alone");
             assertTrue(store.currentRevision().value() > 1_000_000_000);
@@ -127,8 +129,8 @@ final class RecoverIT {
 
     @Test
     void serverThatIsBehindTheOffSiteArchiveRecoversOnlyIfTheLossIsAllowed() throws IOException {
-        try (var members = LocalMembers.of(directory, 1)) {
-            RatisStore store = members.open(SURVIVOR);
+        try (var members = TestCluster.of(directory, 1)) {
+            RatisStore store = members.openStore(SURVIVOR);
             write(store, "kept");
             String claim =
                     "{\"clusterId\":\"%s\",\"directory\":\"trireme-own\"}"
@@ -156,7 +158,7 @@ final class RecoverIT {
             assertEquals(before, Files.readString(file()));
 
             assertEquals(0, command.run(recover("--yes", "--allow-loss")), command.err::toString);
-            requireValue(members.open(SURVIVOR), "kept");
+            requireValue(members.openStore(SURVIVOR), "kept");
         }
     }
 
@@ -167,13 +169,13 @@ final class RecoverIT {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3})
     void interruptedRecoveryIsFinishedByTheNextRun(int stage) throws IOException {
-        try (var members = LocalMembers.of(directory, 1)) {
-            write(members.open(SURVIVOR), "kept");
+        try (var members = TestCluster.of(directory, 1)) {
+            write(members.openStore(SURVIVOR), "kept");
             members.close(SURVIVOR);
             String oldId = config().clusterId();
             interruptAt(stage);
             if (stage > 0) {
-                assertThrows(DataFolderException.class, () -> members.open(SURVIVOR));
+                assertThrows(DataFolderException.class, () -> members.openStore(SURVIVOR));
                 assertEquals(1, command.run("status", "--config=" + file()));
                 assertTrue(
                         command.out
@@ -185,7 +187,7 @@ final class RecoverIT {
 
             assertEquals(0, command.run(recover("--yes")), command.err::toString);
 
-            requireValue(members.open(SURVIVOR), "kept");
+            requireValue(members.openStore(SURVIVOR), "kept");
             requireOldStore(oldId);
             assertFalse(Files.exists(config().dataDir().resolve("recovering")));
         }
@@ -194,9 +196,9 @@ final class RecoverIT {
     @Test
     void everyRecoveredClusterIsRememberedThroughASelfRepair() throws IOException {
         var replaced = new ArrayList<String>();
-        try (var members = LocalMembers.of(directory, 1)) {
+        try (var members = TestCluster.of(directory, 1)) {
             for (String value : List.of("first", "second")) {
-                write(members.open(SURVIVOR), value);
+                write(members.openStore(SURVIVOR), value);
                 members.close(SURVIVOR);
                 replaced.add(config().clusterId());
                 assertEquals(0, command.run(recover("--yes")), command.err::toString);
@@ -214,8 +216,8 @@ final class RecoverIT {
 
     @Test
     void kubeconfigLosesTheOldVirtualIpAndKeepsItsOtherEntries() throws IOException {
-        try (var members = LocalMembers.of(directory, 1)) {
-            write(members.open(SURVIVOR), "kept");
+        try (var members = TestCluster.of(directory, 1)) {
+            write(members.openStore(SURVIVOR), "kept");
         }
         int port = config().apiBind().port();
         Files.writeString(

@@ -36,7 +36,7 @@ final class RecoveryKeyIT {
     static void backUp() throws IOException {
         LocalSettings.change(
                 LocalCluster.forThisProcess(old, 1), Map.of("max-txn-ops", "64"), List.of());
-        try (var _ = ReadyServer.open(LocalCluster.forThisProcess(old, 1))) {
+        try (var _ = TestCluster.of(old, 1).start()) {
             var command = new CommandRun();
             assertEquals(
                     0,

@@ -1,6 +1,7 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.TestCluster.patiently;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -22,7 +23,6 @@ import io.trireme.operations.rotation.CredentialRoute;
 import io.trireme.protection.backup.RestorePoint;
 import io.trireme.protection.history.HistoryClient;
 import io.trireme.protection.history.HistoryRoutes;
-import io.trireme.server.Server;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -37,11 +37,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -52,12 +49,11 @@ import java.util.TreeMap;
  */
 @Timeout(300)
 final class RemoteAdministrationIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final List<String> NAMES = List.of("server-1", "server-2", "server-3");
     private static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
-    private static final List<Server> servers = new ArrayList<>();
 
     @TempDir private static Path directory;
+    private static TestCluster servers;
     private static LocalCluster cluster;
     private static TcpForwarder balancer;
     private static String admin;
@@ -67,19 +63,16 @@ final class RemoteAdministrationIT {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = LocalCluster.forThisProcess(directory.resolve("cluster"), 3);
-        for (String name : NAMES) {
-            servers.add(open(name));
-        }
+        servers = TestCluster.of(directory.resolve("cluster"), 3).start();
+        cluster = servers.files();
         balancer = new TcpForwarder(cluster.layout().servers().getFirst().api().url());
-        awaitReady();
         admin = kubeconfig("alice", "cluster-admin");
         reader = kubeconfig("bob", "trireme:status-reader");
     }
 
     @AfterAll
     static void stop() throws IOException {
-        servers.forEach(Server::close);
+        servers.close();
         balancer.close();
     }
 
@@ -105,7 +98,7 @@ final class RemoteAdministrationIT {
     @Test
     void statusReaderReadsStatusAndNothingElse() throws IOException {
         for (String line : List.of("status", "backup status", "secrets status")) {
-            await().atMost(LIMIT).untilAsserted(() -> run(reader, line));
+            patiently().untilAsserted(() -> run(reader, line));
         }
         run(reader, "operation status");
         assertEquals(NAMES, run(reader, "store member list").findValuesAsString("name"));
@@ -127,7 +120,7 @@ final class RemoteAdministrationIT {
 
     @Test
     void rotationAndPurgeReachEveryServer() {
-        await().atMost(LIMIT).untilAsserted(() -> run(admin, "secrets status"));
+        patiently().untilAsserted(() -> run(admin, "secrets status"));
         JsonNode before = run(admin, "secrets status");
         JsonNode plan = run(admin, "secrets rotate --new-key --dry-run");
         assertEquals("add an encryption key on every server", plan.at("/steps/0").asString());
@@ -159,7 +152,7 @@ final class RemoteAdministrationIT {
         JsonNode members = run(admin, "store member list");
         assertEquals(run("--dir=" + cluster.folder(), "store member list"), members);
         for (String name : List.of("server-2", "server-1")) {
-            await().atMost(LIMIT)
+            patiently()
                     .untilAsserted(() ->
                             assertEquals(
                                     name,
@@ -167,8 +160,8 @@ final class RemoteAdministrationIT {
                                             .path("previousLeader")
                                             .asString()));
         }
-        servers.removeLast().close();
-        await().atMost(LIMIT)
+        servers.close("server-3");
+        patiently()
                 .untilAsserted(() ->
                         fails(
                                 78,
@@ -180,14 +173,14 @@ final class RemoteAdministrationIT {
         createAndDeleteConfigMap();
         PrivateFolder.delete(cluster.configuration("server-3").dataDir());
         PrivateFolder.delete(cluster.configuration("server-3").backups().directory());
-        servers.add(open("server-3", "--join=true"));
+        servers.open("server-3", "--join=true");
         String add = "store member add server-3 --peer=" + members.at("/members/2/peer").asString();
         assertTrue(run(admin, add).at("/members/2/learner").asBoolean());
         fails(78, "nothing was changed", admin, add);
-        await().atMost(LIMIT).untilAsserted(() -> run(admin, "store member promote server-3"));
+        patiently().untilAsserted(() -> run(admin, "store member promote server-3"));
 
         assertEquals(members, run(admin, "store member list"));
-        awaitReady();
+        servers.awaitReady();
         assertUndeleteWorksThroughTheNewServer();
     }
 
@@ -198,8 +191,7 @@ final class RemoteAdministrationIT {
 
     private static void createAndDeleteConfigMap() throws IOException, InterruptedException {
         try (var client = client(0)) {
-            await().atMost(LIMIT)
-                    .until(() -> client.call(ApiCall.get(HistoryRoutes.HISTORY)).success());
+            patiently().until(() -> client.call(ApiCall.get(HistoryRoutes.HISTORY)).success());
             client.post(
                     CONFIG_MAPS,
                     Map.of("metadata", Map.of("name", "lost"), "data", Map.of("a", "b")),
@@ -217,8 +209,7 @@ final class RemoteAdministrationIT {
         String newServer = "--kubeconfig=" + Files.writeString(laptop.resolve("config"), text);
         try (var client = client(2)) {
             var ownArchive = new HistoryClient(client);
-            await().atMost(LIMIT)
-                    .until(() -> client.call(ApiCall.get(HistoryRoutes.HISTORY)).success());
+            patiently().until(() -> client.call(ApiCall.get(HistoryRoutes.HISTORY)).success());
             assertThrows(IOException.class, () -> ownArchive.plan("cm", "default", "lost", 0));
 
             assertEquals(2, run(newServer, "history cm lost").path("versions").size());
@@ -248,24 +239,8 @@ final class RemoteAdministrationIT {
         }
     }
 
-    private static Server open(String name, String... settings) throws IOException {
-        return Server.open(
-                cluster.configuration(name, settings), InstantSource.system(), new SecureRandom());
-    }
-
     private static Path pki() {
         return cluster.admin().ca().getParent();
-    }
-
-    private static void awaitReady() {
-        for (var server : cluster.layout().servers()) {
-            try (var client =
-                    new AdminClient(Endpoint.asAdmin(server.api(), pki()), AdminClient.TIMEOUT)) {
-                await().atMost(LIMIT)
-                        .ignoreExceptions()
-                        .until(() -> client.call(ApiCall.get("/readyz")).success());
-            }
-        }
     }
 
     /** Returns the flag for a user with one ClusterRole. */
@@ -300,7 +275,7 @@ final class RemoteAdministrationIT {
                                 issued.certificate().getBytes(UTF_8),
                                 issued.key().getBytes(UTF_8));
         String flag = "--kubeconfig=" + Files.writeString(directory.resolve(user), text);
-        await().atMost(LIMIT)
+        patiently()
                 .untilAsserted(() ->
                         assertEquals(
                                 NAMES.size(), run(flag, "backup list").path("servers").size()));

@@ -1,6 +1,7 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.TestCluster.patiently;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,12 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
 
-import io.trireme.api.codec.YamlTrees;
 import io.trireme.client.ApiCall;
-import io.trireme.client.http.HttpTransport;
-import io.trireme.client.http.HttpTransportConfig;
-import io.trireme.client.tls.TlsContexts;
-import io.trireme.deploy.embedded.EmbeddedControlPlane;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,29 +19,22 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** A server with a scheduler-config: its profile and extender, its metrics, and explain. */
 final class SchedulerIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final String PODS = "/api/v1/namespaces/default/pods";
     private static final String EXPLAIN = "/trireme/v1/explain/namespaces/default/pods/";
 
     @TempDir static Path directory;
     private static HttpServer extender;
-    private static EmbeddedControlPlane server;
-    private static HttpTransport transport;
+    private static TestCluster server;
 
     @BeforeAll
     static void start() throws Exception {
@@ -78,14 +67,11 @@ final class SchedulerIT {
                         """
                                 .formatted(extender.getAddress().getPort()));
         server =
-                EmbeddedControlPlane.open(
-                        List.of("--scheduler-config=" + config, "--node-monitor-grace-period=1h"));
-        transport =
-                new HttpTransport(
-                        HttpTransportConfig.of(
-                                List.of(server.address()),
-                                TlsContexts.mutual(
-                                        server.ca(), server.certificate(), server.key())));
+                TestCluster.started(
+                        directory.resolve("cluster"),
+                        1,
+                        "--scheduler-config=" + config,
+                        "--node-monitor-grace-period=1h");
         createNode("small", 1);
         createNode("large", 4);
         createPod("big", "default-scheduler", "cpu: 1500m");
@@ -93,27 +79,13 @@ final class SchedulerIT {
 
     @AfterAll
     static void stop() {
-        transport.close();
+
         server.close();
         extender.stop(0);
     }
 
-    private static void create(String path, String yaml) throws InterruptedException {
-        byte[] json =
-                JsonMapper.shared()
-                        .writeValueAsBytes(YamlTrees.parse(yaml.getBytes(UTF_8)).value());
-        var response =
-                transport.call(
-                        new ApiCall(
-                                "POST",
-                                path,
-                                new TreeMap<>(Map.of("content-type", "application/json")),
-                                json));
-        assertEquals(201, response.status(), () -> new String(response.body(), UTF_8));
-    }
-
     private static void createNode(String name, int cpus) throws InterruptedException {
-        create(
+        server.create(
                 "/api/v1/nodes",
                 """
                 metadata: {name: %s}
@@ -127,7 +99,7 @@ final class SchedulerIT {
 
     private static void createPod(String name, String scheduler, String limits)
             throws InterruptedException {
-        create(
+        server.create(
                 PODS,
                 """
                 metadata: {name: %s}
@@ -139,10 +111,6 @@ final class SchedulerIT {
                         .formatted(name, scheduler, limits));
     }
 
-    private static String get(String path) throws InterruptedException {
-        return new String(transport.call(ApiCall.get(path)).body(), UTF_8);
-    }
-
     private static String[] explain(String pod, String... options) {
         return Stream.concat(
                         Stream.of("explain", "pod", pod, "--kubeconfig=" + server.kubeconfig()),
@@ -151,18 +119,18 @@ final class SchedulerIT {
     }
 
     private static String output(String... arguments) {
-        var out = new StringWriter();
-        Trireme.commandLine().setOut(new PrintWriter(out)).execute(arguments);
-        return out.toString();
+        var command = new CommandRun();
+        var _ = command.run(arguments);
+        return command.out.toString();
     }
 
     @Test
     void profileAndExtenderChooseTheNodeAndAreCounted() throws InterruptedException {
         createPod("licensed", "tolerant", "a.example/licence: '1'");
 
-        await().atMost(LIMIT)
+        patiently()
                 .until(
-                        () -> get("/metrics"),
+                        () -> server.text("/metrics"),
                         metrics ->
                                 metrics.contains(
                                                 "scheduler_schedule_attempts_total{profile=\"tolerant\",result=\"scheduled\"} 1")
@@ -174,17 +142,17 @@ final class SchedulerIT {
         assertEquals(
                 "small",
                 JsonMapper.shared()
-                        .readTree(get(PODS + "/licensed"))
+                        .readTree(server.text(PODS + "/licensed"))
                         .at("/spec/nodeName")
                         .asString());
         var families =
-                get("/metrics")
+                server.text("/metrics")
                         .lines()
                         .filter(line -> line.startsWith("# TYPE scheduler_"))
                         .map(line -> line.split(" ", -1)[2])
                         .toList();
         assertEquals(families.stream().distinct().toList(), families);
-        await().atMost(LIMIT)
+        patiently()
                 .until(
                         () -> output(explain("licensed")),
                         text ->
@@ -194,7 +162,7 @@ final class SchedulerIT {
 
     @Test
     void explainNamesWhatWouldMakeThePodFit() {
-        await().atMost(LIMIT)
+        patiently()
                 .untilAsserted(() ->
                         assertEquals(
                                 """
@@ -221,14 +189,14 @@ final class SchedulerIT {
     @Test
     void jsonHasTheFieldsOfTheOpenApiDocument() throws InterruptedException {
         String json =
-                await().atMost(LIMIT)
+                patiently()
                         .until(
                                 () -> output(explain("big", "-o", "json", "--limit=1")),
                                 text -> text.contains("large"));
         JsonNode explanation = JsonMapper.shared().readTree(json);
         JsonNode schema =
                 JsonMapper.shared()
-                        .readTree(get("/openapi/v3/trireme/v1"))
+                        .readTree(server.text("/openapi/v3/trireme/v1"))
                         .at("/components/schemas/io.trireme.v1.PodExplanation/properties");
 
         assertEquals(1, explanation.path("nodes").size());
@@ -240,13 +208,13 @@ final class SchedulerIT {
 
     @Test
     void lossOfANodeIsExplainedAsTextAndAsTheOpenApiDocumentSays() throws InterruptedException {
-        create(
+        server.create(
                 PODS,
                 "{metadata: {name: bare}, spec: {nodeName: large, containers: [{name: main, image: main}]}}");
         String kubeconfig = "--kubeconfig=" + server.kubeconfig();
 
         String text =
-                await().atMost(LIMIT)
+                patiently()
                         .until(
                                 () -> output("explain", "node", "large", kubeconfig),
                                 out -> out.contains("default/bare"));
@@ -257,7 +225,7 @@ final class SchedulerIT {
                         .readTree(output("explain", "node/large", "-o=json", kubeconfig));
         JsonNode schema =
                 JsonMapper.shared()
-                        .readTree(get("/openapi/v3/trireme/v1"))
+                        .readTree(server.text("/openapi/v3/trireme/v1"))
                         .at("/components/schemas/io.trireme.v1.NodeLoss/properties");
         Map.of("", "", "/quorum", "/quorum/properties", "/pods/0", "/pods/items/properties")
                 .forEach((part, described) ->
@@ -278,30 +246,30 @@ final class SchedulerIT {
     @Test
     void callerNeedsThePathAndThePod() throws InterruptedException {
         var call = ApiCall.get(EXPLAIN + "big").withHeader("impersonate-user", "alice");
-        assertEquals(403, transport.call(call).status());
+        assertEquals(403, server.transport().call(call).status());
 
         bindToAlice("trireme:operator");
-        await().atMost(LIMIT)
+        patiently()
                 .until(
-                        () -> new String(transport.call(call).body(), UTF_8),
+                        () -> new String(server.transport().call(call).body(), UTF_8),
                         body -> body.contains("cannot get resource"));
 
         var ofNode =
                 ApiCall.get("/trireme/v1/explain/nodes/small")
                         .withHeader("impersonate-user", "alice");
         bindToAlice("system:node-proxier");
-        await().atMost(LIMIT)
+        patiently()
                 .until(
-                        () -> new String(transport.call(ofNode).body(), UTF_8),
+                        () -> new String(server.transport().call(ofNode).body(), UTF_8),
                         body -> body.contains("cannot list resource \\\"pods"));
 
         bindToAlice("system:kube-scheduler");
-        await().atMost(LIMIT).until(() -> transport.call(call).status() == 200);
-        await().atMost(LIMIT).until(() -> transport.call(ofNode).status() == 200);
+        patiently().until(() -> server.transport().call(call).status() == 200);
+        patiently().until(() -> server.transport().call(ofNode).status() == 200);
     }
 
     private static void bindToAlice(String role) throws InterruptedException {
-        create(
+        server.create(
                 "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
                 """
                 metadata: {generateName: alice-}

@@ -1,6 +1,7 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.TestCluster.patiently;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,7 +10,6 @@ import com.google.common.reflect.Reflection;
 
 import io.trireme.config.ServerConfig;
 import io.trireme.config.pki.Issued;
-import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.operations.address.Membership;
 import io.trireme.store.Bytes;
 import io.trireme.store.Members;
@@ -26,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -57,7 +56,7 @@ final class SetAddressIT {
     }
 
     private static void awaitWrite(Store store) {
-        await().atMost(Duration.ofMinutes(1))
+        patiently()
                 .ignoreExceptionsInstanceOf(StoreException.class)
                 .untilAsserted(
                         () -> store.commit(Transaction.put(Bytes.utf8("/a"), Bytes.utf8("1"))));
@@ -66,9 +65,9 @@ final class SetAddressIT {
     @Test
     void runningLeaderAndStoppedFollowerMove() throws IOException {
         var names = List.of("server-1", "server-2", "server-3");
-        try (var members = LocalMembers.of(directory, 3)) {
+        try (var members = TestCluster.of(directory, 3)) {
             var stores = new TreeMap<String, RatisStore>();
-            names.forEach(name -> stores.put(name, members.open(name)));
+            names.forEach(name -> stores.put(name, members.openStore(name)));
             stores.values().forEach(SetAddressIT::awaitWrite);
             String leader =
                     names.stream()
@@ -80,11 +79,11 @@ final class SetAddressIT {
 
             setAddress(leader, NEW);
             members.close(leader);
-            awaitWrite(members.open(leader));
+            awaitWrite(members.openStore(leader));
             members.close(others.getFirst());
             setAddress(others.getFirst(), "127.0.0.3");
             setAddress(others.getFirst(), "127.0.0.3");
-            awaitWrite(members.open(others.getFirst()));
+            awaitWrite(members.openStore(others.getFirst()));
 
             ServerConfig stale = config(others.getLast());
             assertEquals("127.0.0.1", stale.members().get(leader).host());
@@ -95,8 +94,8 @@ final class SetAddressIT {
 
     @Test
     void onlyServerMovesWhileItIsStopped() throws Exception {
-        try (var members = LocalMembers.of(directory, 1)) {
-            awaitWrite(members.open("server-1"));
+        try (var members = TestCluster.of(directory, 1)) {
+            awaitWrite(members.openStore("server-1"));
             members.close("server-1");
             String before =
                     Files.readString(file("server-1")) + "max-txn-ops: 64 # not 127.0.0.1:80\n";
@@ -121,11 +120,11 @@ final class SetAddressIT {
                     Issued.read(config("server-1").apiCertificate())
                             .names()
                             .containsAll(List.of(NEW, "10.0.0.1")));
-            RatisStore store = members.open("server-1");
+            RatisStore store = members.openStore("server-1");
             awaitWrite(store);
             ServerConfig moved = config("server-1");
             try (var _ = Membership.startRecordingOwnAddress(moved, failingOnce(store.members()))) {
-                await().atMost(Duration.ofMinutes(1))
+                patiently()
                         .until(
                                 () -> store.members().all().getFirst().address(),
                                 moved.raftBind().toString()::equals);
@@ -148,7 +147,7 @@ final class SetAddressIT {
 
     @Test
     void failedChangeLeavesTheConfigurationAlone() throws IOException {
-        LocalCluster.forThisProcess(directory, 3);
+        TestCluster.of(directory, 3);
         String option = "--config=" + file("server-1");
         String before = Files.readString(file("server-1"));
 
@@ -164,7 +163,7 @@ final class SetAddressIT {
 
     @Test
     void hostNameIsRejectedBeforeAnyChangeIfItWouldBecomeTheNodeIp() throws IOException {
-        LocalCluster.forThisProcess(directory, 1);
+        TestCluster.of(directory, 1);
         Files.writeString(directory.resolve("server-1/agent.env"), "OPTIONS=--node-ip=127.0.0.1\n");
 
         command.assertSaid(

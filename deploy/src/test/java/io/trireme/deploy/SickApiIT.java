@@ -1,6 +1,7 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.TestCluster.patiently;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -27,12 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /** {@code store member} and {@code backup create} on servers whose Kubernetes API does not work. */
 @Timeout(400)
@@ -47,19 +46,21 @@ final class SickApiIT {
             """;
 
     @TempDir private Path directory;
-    private final Map<String, Server> servers = new TreeMap<>();
+    private final List<Server> opened = new ArrayList<>();
+    private TestCluster servers;
     private LocalCluster cluster;
 
     @BeforeEach
     void configure() throws IOException {
-        cluster = LocalCluster.forThisProcess(directory.resolve("cluster"), 3);
+        servers = TestCluster.of(directory.resolve("cluster"), 3);
+        cluster = servers.files();
         LocalSettings.change(
                 cluster, Map.of("quota-backend-bytes", "16MiB", "backup-interval", "0"), List.of());
     }
 
     @AfterEach
     void stop() {
-        servers.values().forEach(Server::close);
+        servers.close();
     }
 
     /** The servers cannot create the default roles in kube-system, so none becomes ready. */
@@ -69,8 +70,7 @@ final class SickApiIT {
         for (String name : NAMES) {
             open(name);
         }
-        await().atMost(LIMIT)
-                .untilAsserted(() -> assertPrints("server-3 .* voter", "store member list"));
+        patiently().untilAsserted(() -> assertPrints("server-3 .* voter", "store member list"));
         for (String name : NAMES) {
             assertTrue(get(name, "/readyz") >= 500);
         }
@@ -79,7 +79,7 @@ final class SickApiIT {
         moveLeadership();
         replaceFirstServer();
 
-        assertFalse(servers.values().stream().anyMatch(server -> server.ready().isDone()));
+        assertFalse(opened.stream().anyMatch(server -> server.ready().isDone()));
     }
 
     /** Without a quorum, no watch cache loads. */
@@ -100,7 +100,7 @@ final class SickApiIT {
         assertPrints(
                 "server-. will transfer Raft leadership to server-.*",
                 "store move-leader --dry-run");
-        await().atMost(LIMIT)
+        patiently()
                 .untilAsserted(() ->
                         assertPrints(
                                 "server-2 is already the Raft leader\\.",
@@ -113,7 +113,7 @@ final class SickApiIT {
                 "Voting members: 2, quorum: 2 .previously 3 and 2..",
                 "store member remove server-1 --dry-run");
         assertPrints("server-1 was removed .*", "store member remove server-1");
-        servers.remove("server-1").close();
+        servers.close("server-1");
         assertFails(78, "no server is waiting to join at 127.0.0.1:", "store member add server-1");
 
         PrivateFolder.delete(cluster.configuration("server-1").dataDir());
@@ -121,12 +121,12 @@ final class SickApiIT {
         assertPrints(" *\"learner\" : true", "store member add server-1 --dry-run -o json");
         assertPrints(
                 "server-1 .* https://127\\.0\\.0\\.1:\\d+ .* learner", "store member add server-1");
-        await().atMost(LIMIT)
+        patiently()
                 .untilAsserted(
                         () -> assertPrints("server-1 .* voter", "store member promote server-1"));
 
-        servers.remove("server-3").close();
-        await().atMost(LIMIT)
+        servers.close("server-3");
+        patiently()
                 .untilAsserted(() ->
                         assertFails(
                                 78,
@@ -148,10 +148,10 @@ final class SickApiIT {
     }
 
     private void fillStore() throws IOException {
-        try (var members = LocalMembers.of(cluster.folder(), 3)) {
-            var store = members.open("server-2");
-            members.open("server-1");
-            members.open("server-3");
+        try (var members = TestCluster.of(cluster.folder(), 3)) {
+            var store = members.openStore("server-2");
+            members.openStore("server-1");
+            members.openStore("server-3");
             store.commit(
                     Transaction.put(
                             Bytes.utf8("/registry/core/namespaces/kube-system"),
@@ -168,8 +168,7 @@ final class SickApiIT {
     }
 
     private void open(String name, String... settings) throws IOException {
-        var config = cluster.configuration(name, settings);
-        servers.put(name, Server.open(config, InstantSource.system(), new SecureRandom()));
+        opened.add(servers.open(name, settings));
     }
 
     private int get(String server, String path) throws InterruptedException {

@@ -1,6 +1,8 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.TestCluster.FIRST;
+import static io.trireme.deploy.TestCluster.eventually;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
@@ -13,51 +15,46 @@ import io.trireme.config.ServerConfig;
 import io.trireme.controllers.ControllerManagerConfig;
 import io.trireme.election.Leadership;
 import io.trireme.election.TakeoverCause;
-import io.trireme.machine.cluster.LocalCluster;
-import io.trireme.server.Server;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Duration;
-import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 
 /** Three servers in this process. The others reach server-1's store member through a forwarder. */
+@Isolated
+@Tag("elections")
 final class SilentLeaderIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final String NAMESPACE = ControllerManagerConfig.LEASE_NAMESPACE;
     private static final String LEASE = ControllerManagerConfig.LEASE_NAME;
 
-    private final List<Server> servers = new ArrayList<>();
+    @TempDir private Path directory;
+    private TestCluster cluster;
     private TcpForwarder link;
 
     @AfterEach
     void stop() throws IOException {
         try (var forwarder = link;
-                var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+                var _ = cluster) {
             // A server that is cut off takes long to stop.
             forwarder.resume();
-            servers.forEach(server -> threads.execute(server::close));
         }
     }
 
     @Test
-    void standbyTakesTheLeaseOfASilentServerBeforeItExpires(@TempDir Path directory)
-            throws Exception {
-        var cluster = LocalCluster.forThisProcess(directory, 3);
-        ServerConfig first = cluster.configuration("server-1", "--backup-interval=0");
+    void standbyTakesTheLeaseOfASilentServerBeforeItExpires() throws Exception {
+        cluster = TestCluster.of(directory, 3);
+        ServerConfig first = cluster.configuration(FIRST);
         link = new TcpForwarder(URI.create("tcp://" + first.raftBind()));
-        var admin = cluster.admin();
+        var admin = cluster.files().admin();
         var api = URI.create("https://" + cluster.configuration("server-2").apiForClients());
         var tls = TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
         try (var transport = new HttpTransport(HttpTransportConfig.of(List.of(api), tls))) {
@@ -70,18 +67,17 @@ final class SilentLeaderIT {
                                 .replace(
                                         first.raftBind().toString(),
                                         link.address().getAuthority()));
-                open(cluster.configuration(name, "--backup-interval=0"));
+                open(name);
             }
             // The first Raft leader's addresses become the cluster's, so server-1 starts later.
-            await().atMost(LIMIT).ignoreExceptions().until(() -> find(leases).isPresent());
-            open(first);
+            eventually().until(() -> find(leases).isPresent());
+            open(FIRST);
             moveLeaseToFirstServer(leases);
 
             link.silence();
 
             Lease taken =
-                    await().atMost(LIMIT)
-                            .ignoreExceptions()
+                    eventually()
                             .until(
                                     () -> find(leases).orElseThrow(),
                                     lease -> !holder(lease).equals("server-1"));
@@ -89,14 +85,18 @@ final class SilentLeaderIT {
         }
     }
 
-    private void open(ServerConfig config) throws IOException {
-        servers.add(Server.open(config, InstantSource.system(), new SecureRandom()));
+    private void open(String name) throws IOException {
+        cluster.open(
+                name,
+                "--backup-interval=0",
+                "--archive-retention=0",
+                "--lease-duration=8s",
+                "--lease-renew-deadline=6s");
     }
 
     /** A free Lease goes to server-1 once it is a candidate; waits until it has renewed it. */
     private static void moveLeaseToFirstServer(ResourceClient<Lease> leases) {
-        await().atMost(LIMIT)
-                .ignoreExceptions()
+        eventually()
                 .until(() -> {
                     Lease lease = find(leases).orElseThrow();
                     var spec = lease.getSpec();

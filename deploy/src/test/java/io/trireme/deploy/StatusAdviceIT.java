@@ -1,19 +1,19 @@
 package io.trireme.deploy;
 
+import static io.trireme.deploy.TestCluster.patiently;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.config.ServerConfig;
 import io.trireme.config.pki.CertificateRenewal;
-import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.server.Server;
 import io.trireme.store.Bytes;
 import io.trireme.store.Store;
 import io.trireme.store.StoreException;
 import io.trireme.store.Transaction;
 
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,7 +23,6 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -84,8 +83,7 @@ final class StatusAdviceIT {
     }
 
     private static void awaitWrite(Store store) {
-        Awaitility.await()
-                .atMost(Duration.ofMinutes(1))
+        patiently()
                 .ignoreExceptionsInstanceOf(StoreException.class)
                 .untilAsserted(
                         () -> store.commit(Transaction.put(Bytes.utf8("/key"), Bytes.EMPTY)));
@@ -96,8 +94,7 @@ final class StatusAdviceIT {
     }
 
     private void awaitStatus(int server, Predicate<String> expected) {
-        Awaitility.await()
-                .atMost(Duration.ofMinutes(2))
+        patiently()
                 .until(
                         () -> {
                             var command = new CommandRun();
@@ -115,7 +112,7 @@ final class StatusAdviceIT {
 
     @Test
     void onlyServerIsToldToStartOrToMountItsDisk() throws IOException {
-        var _ = LocalCluster.forThisProcess(directory, 1);
+        var _ = TestCluster.of(directory, 1);
         String stopped = status(1, "--timeout=60s");
         assertTrue(stopped.contains("\nStart server-1 if you can."), stopped);
         assertTrue(stopped.contains("/docs/runbooks/status.md#server-down\n"), stopped);
@@ -128,7 +125,7 @@ final class StatusAdviceIT {
 
     @Test
     void waitingServerIsToBeAddedAndNotPromoted() throws IOException {
-        var _ = LocalCluster.forThisProcess(directory, 3);
+        var _ = TestCluster.of(directory, 3);
         giveEachServerItsOwnHost(3);
         ServerConfig waiting = ServerConfig.load(file(3), List.of("--join=true"));
 
@@ -143,7 +140,7 @@ final class StatusAdviceIT {
 
     @Test
     void lostAddressIsReportedOnlyOnTheServersMachine() throws IOException {
-        var _ = LocalCluster.forThisProcess(directory, 1);
+        var _ = TestCluster.of(directory, 1);
         Files.writeString(
                 file(1),
                 Files.readString(file(1))
@@ -165,10 +162,10 @@ final class StatusAdviceIT {
 
     @Test
     void serverAtAnAddressThatTheClusterLacksIsToldToRecordIt() throws IOException {
-        try (var members = LocalMembers.of(directory, 3)) {
+        try (var members = TestCluster.of(directory, 3)) {
             giveEachServerItsOwnHost(3);
             Stream.of("server-1", "server-2", "server-3")
-                    .map(members::open)
+                    .map(members::openStore)
                     .toList()
                     .forEach(StatusAdviceIT::awaitWrite);
         }
@@ -193,10 +190,10 @@ final class StatusAdviceIT {
 
     @Test
     void serverThatRespondsWithoutItsDiskCountsAsLost() throws IOException {
-        try (var members = LocalMembers.of(directory, 2)) {
+        try (var members = TestCluster.of(directory, 2)) {
             giveEachServerItsOwnHost(2);
-            var store = members.open("server-1");
-            var _ = members.open("server-2");
+            var store = members.openStore("server-1");
+            var _ = members.openStore("server-2");
             awaitWrite(store);
         }
         recordEarlierRun(1);

@@ -1,11 +1,11 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.TestCluster.patiently;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.machine.cluster.ClusterProcesses;
-import io.trireme.machine.cluster.LocalCluster;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,20 +14,18 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.nio.file.Path;
-import java.time.Duration;
 
 /** One server in this process, and the command that shows its verdict. */
 final class StatusVerdictIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
 
     @TempDir private Path directory;
 
     @Test
     void exitCodeAndHealthyFollowTheServersFirstLine() throws Exception {
-        var cluster = LocalCluster.forThisProcess(directory, 1);
-        cluster.processes().register(ClusterProcesses.BALANCER, ProcessHandle.current());
-        try (var server = ArchiveIT.Running.start(cluster)) {
-            await().atMost(LIMIT)
+        var cluster = TestCluster.of(directory, 1);
+        cluster.files().processes().register(ClusterProcesses.BALANCER, ProcessHandle.current());
+        try (var server = cluster.withProcessFiles().start()) {
+            patiently()
                     .untilAsserted(() -> {
                         JsonNode status = assertShows(server, "Healthy", 0);
                         assertTrue(
@@ -37,14 +35,13 @@ final class StatusVerdictIT {
                                 status::toString);
                     });
 
-            server.call("POST", "/api/v1/nodes", "{'metadata':{'name':'without-agent'}}");
+            server.require("POST", "/api/v1/nodes", "{'metadata':{'name':'without-agent'}}");
 
-            await().atMost(LIMIT).untilAsserted(() -> assertShows(server, "Degraded", 1));
+            patiently().untilAsserted(() -> assertShows(server, "Degraded", 1));
         }
     }
 
-    private JsonNode assertShows(ArchiveIT.Running server, String title, int exitCode)
-            throws Exception {
+    private JsonNode assertShows(TestCluster server, String title, int exitCode) throws Exception {
         var command = new CommandRun();
         assertEquals(
                 exitCode,
@@ -54,8 +51,7 @@ final class StatusVerdictIT {
         assertEquals(exitCode == 0, status.path("healthy").asBoolean());
         assertTrue(status.path("summary").asString().startsWith(title), status::toString);
         assertEquals(
-                server.call("GET", "/trireme/v1/cluster", "").at("/verdict/summary"),
-                status.path("summary"));
+                server.get("/trireme/v1/cluster").at("/verdict/summary"), status.path("summary"));
         return status;
     }
 }

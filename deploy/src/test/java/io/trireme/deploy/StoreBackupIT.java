@@ -52,7 +52,7 @@ final class StoreBackupIT {
             store.commit(Transaction.put(KEY, Bytes.utf8("1")));
             store.commit(Transaction.put(KEY, Bytes.utf8("2")));
         }
-        try (var _ = ReadyServer.open(cluster)) {
+        try (var _ = TestCluster.of(cluster.folder(), 1).start()) {
             assertEquals(
                     0,
                     command.run("backup", "create", file.toString(), "--dir=" + old),
@@ -93,7 +93,7 @@ final class StoreBackupIT {
             "backup", "create", folder.resolve("backup").toString(), "--dir=" + cluster, "--dry-run"
         };
         command.assertSaid(1, "no server could handle the request", dryRun);
-        try (var _ = ReadyServer.open(LocalCluster.forThisProcess(cluster, 1))) {
+        try (var _ = TestCluster.of(cluster, 1).start()) {
             assertEquals(0, command.run(dryRun), command.err::toString);
             dryRun[3] = "--config=" + cluster.resolve("server-1/server.yaml");
             assertEquals(0, command.run(dryRun), command.err::toString);

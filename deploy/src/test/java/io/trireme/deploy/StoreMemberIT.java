@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.store.Bytes;
 import io.trireme.store.RangeOutcome;
 import io.trireme.store.RangeRequest;
@@ -49,7 +48,7 @@ final class StoreMemberIT {
     @Test
     void aTimeoutIsUnknown() throws IOException {
         Path cluster = folder.resolve("cluster");
-        var config = LocalCluster.forThisProcess(cluster, 1).configuration("server-1");
+        var config = TestCluster.of(cluster, 1).configuration("server-1");
         String file = "--config=" + cluster.resolve("server-1/server.yaml");
         try (var api = new ServerSocket()) {
             api.bind(config.apiBind().socketAddress());
@@ -76,7 +75,7 @@ final class StoreMemberIT {
     void aDryRunRefusesWhatCannotBe() throws IOException {
         Path cluster = folder.resolve("cluster");
         String dir = "--dir=" + cluster;
-        try (var _ = ReadyServer.open(LocalCluster.forThisProcess(cluster, 1))) {
+        try (var _ = TestCluster.of(cluster, 1).start()) {
             command.assertSaid(
                     EXIT_CONFIG, "there is no member x", "store", "member", dir, "remove", "x");
             command.assertSaid(
@@ -114,8 +113,8 @@ final class StoreMemberIT {
             "--nodes=0",
             "--port=0"
         };
-        try (var members = LocalMembers.of(old, 1)) {
-            members.open("server-1").commit(Transaction.put(KEY, Bytes.utf8("1")));
+        try (var members = TestCluster.of(old, 1)) {
+            members.openStore("server-1").commit(Transaction.put(KEY, Bytes.utf8("1")));
             command.assertSaid(EXIT_DAMAGED, "a server runs on it", recover);
         }
         assertRuns("store", "recover", data.toString(), "--dir=" + fresh, "--dry-run");
@@ -138,8 +137,8 @@ final class StoreMemberIT {
                 data.toString(),
                 "--config=any");
         assertRuns(recover);
-        try (var members = LocalMembers.of(fresh, 1)) {
-            assertEquals("1", value(members.open("server-1")));
+        try (var members = TestCluster.of(fresh, 1)) {
+            assertEquals("1", value(members.openStore("server-1")));
         }
         command.assertSaid(EXIT_CONFIG, fresh + " is not empty", recover);
         try (Stream<Path> files = Files.list(data.resolve("state"))) {

@@ -1,6 +1,8 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.TestCluster.FIRST;
+import static io.trireme.deploy.TestCluster.eventually;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,7 +12,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
 import io.trireme.config.ConfigException;
-import io.trireme.config.ServerConfig;
 import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.machine.install.MachineBundle;
 import io.trireme.machine.install.MachineFiles;
@@ -18,7 +19,6 @@ import io.trireme.machine.support.Bundles;
 import io.trireme.machine.support.SupportBundle;
 import io.trireme.operations.join.ClusterTokens;
 import io.trireme.operations.join.JoinClient;
-import io.trireme.server.Server;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,9 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -52,10 +50,6 @@ final class SupportBundleIT {
 
     @TempDir Path root;
 
-    private static Server open(ServerConfig config) throws IOException {
-        return Server.open(config, InstantSource.system(), new SecureRandom());
-    }
-
     private Map<String, String> bundle(String... options) throws IOException {
         Path file = root.resolve(UUID.randomUUID() + ".zip");
         var command = new CommandRun();
@@ -69,24 +63,25 @@ final class SupportBundleIT {
 
     @Test
     void plantedSecretsKeysAndTokensAreNotInTheBundle() throws Exception {
-        var cluster = LocalCluster.forThisProcess(root.resolve("cluster"), 1);
+        var cluster = TestCluster.of(root.resolve("cluster"), 1);
         Path tokens =
-                Files.writeString(cluster.folder().resolve("tokens.csv"), PLANTED + ",ann,1\n");
+                Files.writeString(
+                        cluster.files().folder().resolve("tokens.csv"), PLANTED + ",ann,1\n");
         Files.writeString(
                 cluster.configurationFile("server-1"),
                 "token-file: " + tokens + " # " + PLANTED + "\n",
                 StandardOpenOption.APPEND);
         var config = cluster.configuration("server-1");
-        try (var _ = open(config);
+        try (var _ = cluster.open(FIRST);
                 var admin =
                         JoinClient.asAdmin(
                                 List.of(JoinClient.url(config.apiBind())), config.pkiDir())) {
-            await().atMost(LIMIT).ignoreExceptions().untilAsserted(admin::requireReady);
+            eventually().untilAsserted(admin::requireReady);
             plantObjects(admin.api());
-            List<String> secrets = plantLog(cluster, admin.api(), config.pkiDir());
-            cluster.processes().register("server-1", ProcessHandle.current());
+            List<String> secrets = plantLog(cluster.files(), admin.api(), config.pkiDir());
+            cluster.withProcessFiles();
 
-            var files = bundle("--dir=" + cluster.folder());
+            var files = bundle("--dir=" + cluster.files().folder());
 
             assertHas(files, "status.txt", "server-1");
             assertHas(files, "server-1/server.yaml", "token-file: " + tokens);
@@ -104,8 +99,8 @@ final class SupportBundleIT {
 
     @Test
     void serverWithoutAQuorumStillReportsItsState() throws Exception {
-        var cluster = LocalCluster.forThisProcess(root.resolve("cluster"), 3);
-        try (var _ = open(cluster.configuration("server-1"))) {
+        var cluster = TestCluster.of(root.resolve("cluster"), 3);
+        try (var _ = cluster.open(FIRST)) {
             var files = bundle("--config=" + cluster.configurationFile("server-1"));
 
             assertHas(files, "status.txt", "server-3");

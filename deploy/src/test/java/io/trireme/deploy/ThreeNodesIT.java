@@ -223,6 +223,7 @@ final class ThreeNodesIT {
                         || one.equals("etcd-ca.crt")
                         || one.equals("front-proxy-ca.crt")
                         || one.startsWith("sa.")
+                        || one.matches("(encryption|recovery)\\.key")
                         || one.startsWith(name + "-")
                         || (index == 0 && one.matches("(admin|etcd-client)\\..*"))) {
                     Files.copy(file, pki.resolve(one), StandardCopyOption.COPY_ATTRIBUTES);

@@ -1,6 +1,7 @@
 package io.trireme.deploy;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.TestCluster.eventually;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,11 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trireme.client.ApiCall;
 import io.trireme.config.admin.AdminClient;
 import io.trireme.config.admin.Endpoint;
-import io.trireme.machine.cluster.LocalCluster;
 import io.trireme.protection.history.HistoryClient;
 import io.trireme.protection.history.HistoryRoutes;
 import io.trireme.protection.history.UndeletePlan;
-import io.trireme.server.Server;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,36 +24,30 @@ import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Duration;
-import java.time.InstantSource;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** An undelete through a server whose archive lacks changes that the others have. */
 @Timeout(600)
 final class UndeleteAcrossArchivesIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
 
-    private final Map<Integer, Server> servers = new HashMap<>();
-    private LocalCluster cluster;
+    private TestCluster cluster;
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
-        cluster = LocalCluster.forThisProcess(directory, 3);
+        cluster = TestCluster.of(directory, 3);
         for (int server = 1; server <= 3; server++) {
             open(server, "24h");
         }
         for (int server = 1; server <= 3; server++) {
             awaitStatus(server, HistoryRoutes.HISTORY, 200);
         }
-    }
-
-    @AfterEach
-    void stop() {
-        servers.values().forEach(Server::close);
     }
 
     @Test
@@ -114,21 +107,15 @@ final class UndeleteAcrossArchivesIT {
 
     /** Starts or restarts a server. */
     private void open(int server, String archiveRetention) throws IOException {
-        if (servers.containsKey(server)) {
-            servers.remove(server).close();
-        }
-        var config =
-                cluster.configuration(
-                        "server-" + server,
-                        "--archive-retention=" + archiveRetention,
-                        "--auto-compaction-retention=5s");
-        servers.put(server, Server.open(config, InstantSource.system(), new SecureRandom()));
+        cluster.open(
+                "server-" + server,
+                "--archive-retention=" + archiveRetention,
+                "--auto-compaction-retention=5s");
     }
 
     private void awaitStatus(int server, String target, int status) {
         try (var client = new AdminClient(endpoint(server), AdminClient.TIMEOUT)) {
-            await().atMost(LIMIT)
-                    .ignoreExceptions()
+            eventually()
                     .untilAsserted(
                             () -> assertEquals(status, client.call(ApiCall.get(target)).status()));
         }
@@ -136,6 +123,7 @@ final class UndeleteAcrossArchivesIT {
 
     private Endpoint endpoint(int server) {
         return Endpoint.asAdmin(
-                cluster.layout().servers().get(server - 1).api(), cluster.admin().ca().getParent());
+                cluster.files().layout().servers().get(server - 1).api(),
+                cluster.files().pkiFolder());
     }
 }

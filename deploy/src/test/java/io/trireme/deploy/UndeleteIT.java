@@ -14,17 +14,16 @@ import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiResponse;
 import io.trireme.client.http.HttpTransport;
-import io.trireme.client.http.HttpTransportConfig;
-import io.trireme.client.tls.TlsContexts;
-import io.trireme.deploy.embedded.EmbeddedControlPlane;
 
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -42,21 +41,15 @@ final class UndeleteIT {
     private static final String RBAC = "/apis/rbac.authorization.k8s.io/v1";
     private static final String CONTAINERS = "containers: [{name: c, image: i}]";
 
-    private static EmbeddedControlPlane kubernetes;
+    @TempDir private static Path directory;
+    @AutoClose private static TestCluster kubernetes;
     private static HttpTransport transport;
 
     @BeforeAll
     static void open() throws Exception {
-        kubernetes = EmbeddedControlPlane.open(List.of("--archive-retention=1h"));
-        var tls = TlsContexts.mutual(kubernetes.ca(), kubernetes.certificate(), kubernetes.key());
-        transport = new HttpTransport(HttpTransportConfig.of(List.of(kubernetes.address()), tls));
+        kubernetes = TestCluster.started(directory, 1, "--archive-retention=1h");
+        transport = kubernetes.transport();
         eventually(() -> transport.call(ApiCall.get("/trireme/v1/history")).success());
-    }
-
-    @AfterAll
-    static void close() {
-        transport.close();
-        kubernetes.close();
     }
 
     @Test

@@ -1,33 +1,22 @@
 package io.trireme.deploy.embedded;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.TestCluster.patiently;
+
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import io.trireme.deploy.TestCluster;
 
-import io.trireme.api.codec.Json;
-import io.trireme.client.ApiCall;
-import io.trireme.client.ApiResponse;
-import io.trireme.client.http.HttpTransport;
-import io.trireme.client.http.HttpTransportConfig;
-import io.trireme.client.tls.TlsContexts;
-
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.nio.file.Path;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 
 /** Whatever was stored can be deleted: in a full store, and past a dead conversion webhook. */
 final class DeletionIT {
     private static final int QUOTA_BYTES = 16 << 20;
-    private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final String DEFINITIONS =
             "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
     private static final String NAMESPACES = "/api/v1/namespaces";
@@ -36,51 +25,43 @@ final class DeletionIT {
     private static final String VERSION =
             "{'name':'%s','served':true,'storage':%b,'schema':{'openAPIV3Schema':{'type':'object','x-kubernetes-preserve-unknown-fields':true}}}";
 
-    private static EmbeddedControlPlane kubernetes;
-    private static HttpTransport transport;
+    @TempDir private static Path directory;
+    @AutoClose private static TestCluster cluster;
 
     @BeforeAll
     static void open() throws Exception {
-        kubernetes = EmbeddedControlPlane.open(List.of("--quota-backend-bytes=" + QUOTA_BYTES));
-        var tls = TlsContexts.mutual(kubernetes.ca(), kubernetes.certificate(), kubernetes.key());
-        transport = new HttpTransport(HttpTransportConfig.of(List.of(kubernetes.address()), tls));
-    }
-
-    @AfterAll
-    static void close() {
-        transport.close();
-        kubernetes.close();
+        cluster = TestCluster.started(directory, 1, "--quota-backend-bytes=" + QUOTA_BYTES);
     }
 
     @Test
     void deletingTheNamespaceEmptiesAFullStoreWhileTheLeaderRenews() throws Exception {
         fill(define("scans"));
         String renewed = text(LEASE, "/spec/renewTime");
-        eventually(() -> !text(LEASE, "/spec/renewTime").equals(renewed));
+        patiently().until(() -> !text(LEASE, "/spec/renewTime").equals(renewed));
 
-        must("DELETE", NAMESPACES + "/scans", "");
+        cluster.require("DELETE", NAMESPACES + "/scans", "");
 
         awaitGone(NAMESPACES + "/scans");
-        eventually(DeletionIT::isWritable);
+        patiently().until(DeletionIT::isWritable);
     }
 
     @Test
     void deletingTheDefinitionEmptiesAFullStore() throws Exception {
         fill(define("audits"));
 
-        must("DELETE", DEFINITIONS + "/reports.audits.test", "");
+        cluster.require("DELETE", DEFINITIONS + "/reports.audits.test", "");
 
         awaitGone(DEFINITIONS + "/reports.audits.test");
-        eventually(DeletionIT::isWritable);
+        patiently().until(DeletionIT::isWritable);
     }
 
     @Test
     void aDeadConversionWebhookHoldsNeitherAnObjectNorItsNamespace() throws Exception {
         String reports = define("convert");
-        must("POST", reports, report("convert", "left", ""));
-        must("POST", reports, report("convert", "owner", ""));
+        cluster.require("POST", reports, report("convert", "left", ""));
+        cluster.require("POST", reports, report("convert", "owner", ""));
         // The Service does not exist, so nothing is dialled.
-        must(
+        cluster.require(
                 "PATCH",
                 DEFINITIONS + "/reports.convert.test",
                 """
@@ -89,19 +70,23 @@ final class DeletionIT {
                  'clientConfig':{'service':{'namespace':'convert','name':'removed'}}}}}}
                 """
                         .formatted(VERSION.formatted("v1", false), VERSION.formatted("v2", true)));
-        eventually(() -> call("GET", reports.replace("/v1/", "/v2/"), "").status() == 500);
+        patiently()
+                .until(() ->
+                        cluster.send("GET", reports.replace("/v1/", "/v2/"), "").status() == 500);
+        // The garbage collector looks for new kinds at its start, and then only every 30 s.
+        cluster.start();
 
-        must("DELETE", reports + "/owner?propagationPolicy=Foreground", "");
+        cluster.require("DELETE", reports + "/owner?propagationPolicy=Foreground", "");
         awaitGone(reports + "/owner");
-        must("DELETE", NAMESPACES + "/convert", "");
+        cluster.require("DELETE", NAMESPACES + "/convert", "");
 
         awaitGone(NAMESPACES + "/convert");
     }
 
     /** Creates a namespace and a definition of that name, and returns the collection's path. */
     private static String define(String name) throws InterruptedException {
-        must("POST", NAMESPACES, "{'metadata':{'name':'%s'}}".formatted(name));
-        must(
+        cluster.require("POST", NAMESPACES, "{'metadata':{'name':'%s'}}".formatted(name));
+        cluster.require(
                 "POST",
                 DEFINITIONS,
                 """
@@ -110,7 +95,7 @@ final class DeletionIT {
                 """
                         .formatted(name, VERSION.formatted("v1", true)));
         String reports = "/apis/%s.test/v1/namespaces/%<s/reports".formatted(name);
-        eventually(() -> call("GET", reports, "").success());
+        patiently().until(() -> cluster.send("GET", reports, "").success());
         return reports;
     }
 
@@ -128,18 +113,18 @@ final class DeletionIT {
         String text = "r".repeat(QUOTA_BYTES / 40);
         for (int i = 1; i <= 35; i++) {
             String report = report(group, "r" + i, i < 35 ? text : text.repeat(3));
-            await().pollDelay(Duration.ZERO)
-                    .atMost(LIMIT)
-                    .until(() -> call("POST", reports, report).success());
+            patiently().until(() -> cluster.send("POST", reports, report).success());
         }
-        eventually(() ->
-                call("POST", reports, report(group, "r" + UUID.randomUUID(), text)).status()
-                        == 507);
+        patiently()
+                .until(() ->
+                        cluster.send("POST", reports, report(group, "r" + UUID.randomUUID(), text))
+                                        .status()
+                                == 507);
         assertFalse(isWritable());
     }
 
     private static boolean isWritable() throws InterruptedException {
-        return call(
+        return cluster.send(
                         "POST",
                         NAMESPACES + "/default/configmaps",
                         "{'metadata':{'generateName':'probe-'}}")
@@ -147,32 +132,10 @@ final class DeletionIT {
     }
 
     private static void awaitGone(String path) {
-        eventually(() -> call("GET", path, "").status() == 404);
-    }
-
-    private static void eventually(Callable<Boolean> condition) {
-        await().atMost(LIMIT).until(condition);
+        patiently().until(() -> cluster.send("GET", path, "").status() == 404);
     }
 
     private static String text(String path, String pointer) throws InterruptedException {
-        return Json.parse(must("GET", path, "").body()).at(pointer).asString();
-    }
-
-    private static ApiResponse must(String method, String path, String json)
-            throws InterruptedException {
-        var response = call(method, path, json);
-        assertTrue(response.success(), () -> new String(response.body(), UTF_8));
-        return response;
-    }
-
-    private static ApiResponse call(String method, String path, String json)
-            throws InterruptedException {
-        String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
-        return transport.call(
-                new ApiCall(
-                        method,
-                        path,
-                        new TreeMap<>(Map.of("content-type", type)),
-                        json.replace('\'', '"').getBytes(UTF_8)));
+        return cluster.get(path).at(pointer).asString();
     }
 }

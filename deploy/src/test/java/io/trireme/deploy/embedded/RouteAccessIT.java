@@ -1,6 +1,7 @@
 package io.trireme.deploy.embedded;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.deploy.TestCluster.patiently;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,12 +17,14 @@ import io.trireme.client.tls.TlsContexts;
 import io.trireme.config.HostPort;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.pki.ClusterPki;
+import io.trireme.deploy.TestCluster;
 import io.trireme.operations.join.JoinObjects;
 import io.trireme.protection.backup.RestorePoint;
 import io.trireme.server.Server;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import tools.jackson.databind.JsonNode;
 
@@ -32,7 +35,6 @@ import java.net.URISyntaxException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +58,8 @@ final class RouteAccessIT {
 
     private final List<HttpTransport> transports = new ArrayList<>();
     private final Set<String> actual = new TreeSet<>();
-    private EmbeddedControlPlane kubernetes;
+    @TempDir private Path directory;
+    private TestCluster kubernetes;
     private ApiClient admin;
     private List<ApiClient> callers;
     private List<ApiClient> pathCallers;
@@ -89,8 +92,7 @@ final class RouteAccessIT {
             probePath(path.replaceFirst("^(/apis|/healthz|/livez|/readyz)/.+", "$1/*"), path);
         }
         // The root does not list aggregated APIs.
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> admin.call(ApiCall.get(METRICS)).success());
+        patiently().until(() -> admin.call(ApiCall.get(METRICS)).success());
         probeResources(METRICS);
         for (String path : paths) {
             if (!path.endsWith("*")) {
@@ -109,11 +111,8 @@ final class RouteAccessIT {
     }
 
     private void open() throws IOException, InterruptedException {
-        kubernetes = EmbeddedControlPlane.open();
-        admin =
-                client(
-                        TlsContexts.mutual(
-                                kubernetes.ca(), kubernetes.certificate(), kubernetes.key()));
+        kubernetes = TestCluster.started(directory, 1);
+        admin = kubernetes.client();
         JoinObjects.ensure(
                 admin, new HostPort("127.0.0.1", kubernetes.address().getPort()), kubernetes.ca());
         create(

@@ -16,9 +16,10 @@ import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.client.tls.TlsContexts;
+import io.trireme.config.admin.Endpoint;
 import io.trireme.config.pki.CertificateAuthority;
 import io.trireme.config.pki.ClusterPki;
-import io.trireme.deploy.embedded.EmbeddedControlPlane;
+import io.trireme.deploy.TestCluster;
 import io.trireme.node.NodeContext;
 import io.trireme.node.kubelet.RunningPods;
 import io.trireme.node.kubelet.logs.LogRotator;
@@ -65,7 +66,7 @@ final class KubeletFixture implements AutoCloseable, RunningPods {
     private final ArrayDeque<AutoCloseable> opened = new ArrayDeque<>();
     private final List<ContainerStatus> statuses =
             new CopyOnWriteArrayList<>(List.of(read(WAITING, ContainerStatus.class)));
-    private EmbeddedControlPlane controlPlane;
+    private TestCluster controlPlane;
     private TestContainerd containerd;
     private KubeletServer server;
     private Pod pod;
@@ -76,8 +77,10 @@ final class KubeletFixture implements AutoCloseable, RunningPods {
         containerd = own(new TestContainerd(directory, eventLoops));
         controlPlane =
                 own(
-                        EmbeddedControlPlane.open(
-                                List.of("--kubelet-preferred-address-types=InternalIP")));
+                        TestCluster.started(
+                                directory.resolve("cluster"),
+                                1,
+                                "--kubelet-preferred-address-types=InternalIP"));
         containerd.startPod();
 
         var pki = controlPlane.ca().getParent();
@@ -149,13 +152,12 @@ final class KubeletFixture implements AutoCloseable, RunningPods {
         return ObjectCodec.read(json.getBytes(UTF_8), type);
     }
 
-    EmbeddedControlPlane controlPlane() {
+    TestCluster controlPlane() {
         return controlPlane;
     }
 
     SSLContext adminTls() {
-        return TlsContexts.mutual(
-                controlPlane.ca(), controlPlane.certificate(), controlPlane.key());
+        return Endpoint.adminTls(controlPlane.files().pkiFolder());
     }
 
     URI kubelet(String path) {

@@ -12,12 +12,14 @@ import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
 import io.trireme.config.pki.ClusterPki;
-import io.trireme.deploy.embedded.EmbeddedControlPlane;
+import io.trireme.deploy.TestCluster;
 import io.trireme.node.hollow.HollowNode;
 import io.trireme.node.hollow.HollowNodeConfig;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,8 +30,8 @@ final class HollowNodeStartupIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     @Test
-    void nodeMayListItsPeersAndOpensAllWatches() throws Exception {
-        try (var plane = EmbeddedControlPlane.open()) {
+    void nodeMayListItsPeersAndOpensAllWatches(@TempDir Path directory) throws Exception {
+        try (var plane = TestCluster.started(directory, 1)) {
             var files =
                     ClusterPki.openOrCreate(plane.ca().getParent(), Instant.now()).issueNode("n");
             var tls = TlsContexts.mutual(files.ca(), files.certificate(), files.key());
