@@ -13,7 +13,6 @@
   <properties>
     <skipTests>${lane.others.skip}</skipTests>
     <skipITs>${lane.clusters.skip}</skipITs>
-    <it.forks>2</it.forks>
     <!-- All jars that `./trireme` runs on are in lib/ of it; `./trireme build` makes a new one aside. -->
     <dist>${project.build.directory}/dist</dist>
   </properties>
@@ -37,6 +36,23 @@
   </dependencies>
   <build>
     <plugins>
+      <plugin>
+        <!-- The classes mostly wait for their servers, so several run at once and share one warm JVM. -->
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- A fixed number of carriers keeps `trireme server` in this process from changing it. -->
+          <argLine>${test.jvm.args} -Xmx3g -Djdk.virtualThreadScheduler.parallelism=4 ${test.jit.args}</argLine>
+          <systemPropertyVariables>
+            <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
+            <junit.jupiter.execution.parallel.mode.classes.default>concurrent</junit.jupiter.execution.parallel.mode.classes.default>
+            <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
+            <junit.jupiter.execution.parallel.config.fixed.parallelism>4</junit.jupiter.execution.parallel.config.fixed.parallelism>
+            <!-- The pool would otherwise start another class whenever a test waits for a future. -->
+            <junit.jupiter.execution.parallel.config.fixed.max-pool-size>4</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
+            <junit.jupiter.testclass.order.default>org.junit.jupiter.api.ClassOrderer$ClassName</junit.jupiter.testclass.order.default>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions>
