@@ -61,12 +61,8 @@
     <!-- Unlike maven.test.skip, this keeps the test jars, without which other modules do not resolve. -->
     <test.compile.skip>${maven.test.skip}</test.compile.skip>
     <maven.test.skip>false</maven.test.skip>
-    <!-- The lanes of build/tests.sh in which a module's unit tests and integration tests run. -->
-    <skipTests>${lane.unit.skip}</skipTests>
-    <skipITs>${lane.others.skip}</skipITs>
-    <lane.unit.skip>false</lane.unit.skip>
-    <lane.others.skip>false</lane.others.skip>
-    <lane.clusters.skip>false</lane.clusters.skip>
+    <!-- The tags of the tests that only .ci/nightly runs, or somebody who asks for them. -->
+    <excludedGroups>add-ons,arm64,ceph,chaos,image,kubeadm,on-request,overload,package,programs,recordings,systemd,upgrade</excludedGroups>
   </properties>
 
   <!-- A dependency needs a reason, here. -->
@@ -392,6 +388,15 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- A lane of build/tests.sh has to pass all modules, but tests only those that it has marked. -->
+      <id>outside-the-lane</id>
+      <activation>
+        <property><name>lane</name></property>
+        <file><missing>${basedir}/target/lanes/${lane}</missing></file>
+      </activation>
+      <properties><skipTests>true</skipTests><skipITs>true</skipITs></properties>
     </profile>
   </profiles>
 </project>

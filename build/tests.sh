@@ -7,10 +7,11 @@ kubernetes_version=1.34
 
 test_help() {
   cat <<'HELP'
-Usage: ./trireme test [--quick] [MAVEN_OPTION...]
+Usage: ./trireme test [--quick] [MODULE...] [MAVEN_OPTION...]
 Runs the tests that this user can run, and names those that it left out.
 
   --quick   unit tests only; needs a JDK 25 and nothing else
+  MODULE    only this module's tests, such as raft-store, without the formatter and the linters
 
 Without --quick it needs Linux, and installs missing programs. As root it runs all that CI runs.
 The logs and the time of each test class are in target/tests.
@@ -94,7 +95,7 @@ need_from_conda_forge() {
   micromamba create -q -y -p "$PWD/target/tools/$1" -c conda-forge "$2"
 }
 
-# left_out REASON TEXT FIND_ARGUMENT...: names the test classes whose sources or reports contain the text
+# left_out REASON TEXT FIND_ARGUMENT...: names the test classes whose sources contain the text
 left_out() {
   local reason=$1 text=$2 classes
   shift 2
@@ -153,33 +154,57 @@ finish() {
   exit $(($1 ? $1 : failed > 0))
 }
 
-# Leaves what `./trireme build` leaves. The training runs alone, because a busy machine gives weaker profiles.
+# The tests' servers need the AOT caches only to start quickly, so they are trained briefly. The distribution
+# then does not count as built, and the next `./trireme up` trains them in full.
 update_distribution() {
   [ -d "${dist:?}.new" ] || return 0
   if [ -f "$dist/aot/server.aot" ] && diff -r "$dist/lib" "$dist.new/lib" >/dev/null &&
     [ -z "$(find "$dist/lib" "$JAVA_HOME/release" build/train deploy/packaging/launch.sh -newer "$dist/aot")" ]; then
     rm -rf "$dist.new"
+    [ ! -f "$dist/.built" ] || touch "$dist/.built"
   else
     replace_distribution
-    start aot-caches build/train ./trireme "$dist/aot" "$results/training.log"
-    wait
-    succeeded aot-caches || { tail -n 20 "$results/training.log" | cut -c -300 || true; return 0; }
+    start aot-caches build/train ./trireme "$dist/aot" "$results/training.log" 3
   fi
-  touch "$dist/.built"
 }
 
 # The functions below use the variables of run_tests.
 
 exclude() { groups="${groups:+$groups&}!$1"; }
 
+all_modules() { sed -n 's|.*<module>\(.*\)</module>.*|\1|p' pom.xml; }
+
+is_selected() { [[ -z $selected || ,$selected, == *,$1,* ]]; }
+
 # start_build DIRECTORY_OF_THE_DISTRIBUTION
 start_build() {
   start build "${maven[@]}" -T 2 -DskipTests -DskipITs -Dformat.skip -Daot.skip "-Ddist=$1" verify
 }
 
-# start_lane NAME MAVEN_ARGUMENT...: tests module after module, whether or not the earlier ones passed
+# start_lane NAME unit|integration MODULES [TAGS]: tests module after module, whether or not the earlier ones passed.
+# MODULES is a pattern for grep.
 start_lane() {
-  start "$1" "${maven[@]}" -Pbuilt --fail-never "-DtempDir=surefire-$1" ${groups:+"-Dgroups=$groups"} test-compile "${@:2}"
+  local module marked='' tags=$groups${groups:+${4:+&}}${4:-} goals=(surefire:test)
+  [ "$2" = unit ] || goals=(failsafe:integration-test failsafe:verify)
+  for module in $(all_modules); do
+    rm -f "$module/target/lanes/$1"
+    if is_selected "$module" && grep -qxE "$3" <<<"$module"; then
+      mkdir -p "$module/target/lanes" && touch "$module/target/lanes/$1"
+      marked=1
+    fi
+  done
+  [ -z "$marked" ] || start "$1" "${maven[@]}" -Pbuilt --fail-never "-Dlane=$1" "-DtempDir=surefire-$1" \
+    ${tags:+"-Dgroups=$tags"} test-compile "${goals[@]}"
+}
+
+# all_but MODULES: the pattern of the other modules
+all_but() { all_modules | grep -vxE "$1" | paste -s -d '|' -; }
+
+# These two lanes are about equally long.
+start_unit_lanes() {
+  local first='common|raft-store|api-machinery|serving|apiserver|client|leader-election'
+  start_lane unit-1 unit "$first"
+  start_lane unit-2 unit "$(all_but "$first")"
 }
 
 run_quick_tests() {
@@ -193,17 +218,11 @@ run_quick_tests() {
   wait
   end_build
   succeeded build || exit 1
-  start_lane unit surefire:test
+  start_unit_lanes
   wait
 }
 
-run_all_tests() {
-  need_build_programs
-  begin_build
-  # Error Prone runs for minutes, which repays the optimizing compiler that .mvn/jvm.config turns off.
-  MAVEN_OPTS="-XX:TieredStopAtLevel=4 -XX:FreqInlineSize=50 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=500 ${MAVEN_OPTS:-}" \
-    start_build "$dist.new"
-  start format "${maven_in_root[@]}" -N validate
+need_programs_of_groups() {
   need_test_programs
   [[ $groups != *add-ons* ]] || need_add_on_programs
   [[ $groups != *kubeadm* ]] || need_kubeadm_programs
@@ -217,24 +236,38 @@ run_all_tests() {
     echo "trireme: the tests of charts will fail without helm; -Dgroups='!helm' leaves them out" >&2
   (need_from_conda_forge minio minio-server) || exclude minio
   [ "$(id -u)" = 0 ] || exclude root
-  start lint build/lint
+}
+
+run_all_tests() {
+  need_build_programs
+  begin_build
+  # Error Prone runs for minutes, which repays the optimizing compiler that .mvn/jvm.config turns off.
+  MAVEN_OPTS="-XX:TieredStopAtLevel=4 -XX:FreqInlineSize=50 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=500 ${MAVEN_OPTS:-}" \
+    start_build "$dist.new"
+  [ -n "$selected" ] || start format "${maven_in_root[@]}" -N validate
+  need_programs_of_groups
+  [ -n "$selected" ] || start lint build/lint
   wait
   succeeded build || exit 1
   update_distribution
   end_build
-  # Tests of Raft clusters expect answers in real time, so their modules take turns.
-  start_lane clusters -Dlane.others.skip failsafe:integration-test failsafe:verify
-  # These two lanes are about equally long, and should end before chaos-tests takes all of a small machine.
-  start_lane unit -Dlane.others.skip surefire:test
-  # In this order, a failure of one kind of test does not skip the other kind.
-  start_lane others -Dlane.clusters.skip -Dlane.unit.skip failsafe:integration-test surefire:test failsafe:verify
+  export TRIREME_NO_BUILD=1
+  start_unit_lanes
+  start_lane others integration "$(all_but 'raft-store|deploy|chaos-tests')"
+  start_lane servers integration deploy '!elections'
+  wait
+  if [ -e "$results/aot-caches.failed" ]; then tail -n 20 "$results/training.log" | cut -c -300 || true; fi
+  # These hold elections in real time, so each runs beside nothing.
+  start_lane store integration raft-store
+  wait
+  start_lane elections integration deploy elections
+  wait
+  start_lane processes integration chaos-tests
   wait
 }
 
 name_left_out() {
   local sources="*${quick:+Test}.java"
-  left_out "because the recordings of Kubernetes are not in the repository (docs/development/testing.md)" \
-    'no recordings' . -maxdepth 4 -name 'TEST-*.xml' -newer "$results/build.log"
   if [[ $groups == *'!root'* ]]; then
     left_out "because namespaces, mounts and containers need root" '@Tag("root")' ./*/src/test -name "$sources"
   fi
@@ -245,11 +278,11 @@ name_left_out() {
     left_out "because they need Linux or another program" '@Tag("linux")' ./*/src/test -name "$sources"
     echo "trireme: left out to save time: integration tests (*IT), linters and most simulation seeds"
   fi
-  echo "trireme: the long suites run in .ci/nightly"
+  echo "trireme: the long suites, and the replays of Kubernetes' recorded responses, run in .ci/nightly"
 }
 
 run_tests() {
-  local quick='' groups='' maven=(mvn -B -ntp -Dstyle.color=never)
+  local quick='' selected='' groups='' maven=(mvn -B -ntp -Dstyle.color=never)
   local maven_in_root=("${maven[@]}")
   while [ $# != 0 ]; do
     case $1 in
@@ -259,10 +292,13 @@ run_tests() {
       -Dgroups=*) groups="(${1#*=})" groups=${groups//,/|} ;;
       -pl | --projects | -rf | --resume-from) [ $# -gt 1 ] || fail "$1 needs a module"; maven+=("$1" "$2"); shift ;;
       -pl* | --projects=* | --resume-from=*) maven+=("$1") ;;
-      *) maven+=("$1") maven_in_root+=("$1") ;;
+      -*) maven+=("$1") maven_in_root+=("$1") ;;
+      *) grep -qxF -- "${1%/}" <<<"$(all_modules)" || fail "there is no module $1, only: $(all_modules | xargs)"
+        selected=${selected:+$selected,}${1%/} ;;
     esac
     shift
   done
+  [ -z "$selected" ] || maven+=(-pl "$selected" -am)
   [ -n "$quick" ] || [ "$(uname)" = Linux ] || fail "these tests need Linux; run: ./trireme test --quick"
   rm -rf "$results"
   mkdir -p "$results"

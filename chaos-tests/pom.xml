@@ -10,11 +10,6 @@
   </parent>
   <artifactId>chaos-tests</artifactId>
   <description>Faults against real processes, histories checked</description>
-  <properties>
-    <skipITs>${lane.clusters.skip}</skipITs>
-    <!-- Scenarios that verify leaves out; the profile chaos runs them too. -->
-    <faults.groups.excluded>add-ons,arm64,ceph,chaos,image,kubeadm,overload,package,systemd,upgrade</faults.groups.excluded>
-  </properties>
   <dependencies>
     <!-- What `./trireme` runs must be packaged before the tests start it. The install test boots its machines with it. -->
     <dependency><groupId>io.trireme</groupId><artifactId>deploy</artifactId></dependency>
@@ -36,7 +31,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <excludedGroups>${faults.groups.excluded}</excludedGroups>
           <environmentVariables>
             <!-- Servers here live for minutes: what the second compiler costs they would not win back. -->
             <TRIREME_SERVER_JAVA_OPTIONS>-XX:TieredStopAtLevel=1</TRIREME_SERVER_JAVA_OPTIONS>
@@ -68,7 +62,7 @@
     <profile>
       <!-- Every fault scenario: mvn -pl chaos-tests -am -Pchaos verify -Dit.test='io.trireme.chaostests.faults.*IT' … -->
       <id>chaos</id>
-      <properties><faults.groups.excluded/></properties>
+      <properties><excludedGroups/></properties>
     </profile>
     <profile>
       <!-- The clients' tests while one server after another is restarted: mvn -pl chaos-tests -am -Prestarts verify … -->
@@ -89,7 +83,7 @@
       <!-- An hour of random faults, with a report: mvn -pl chaos-tests -am -Pnightly verify -->
       <id>nightly</id>
       <properties>
-        <faults.groups.excluded/>
+        <excludedGroups/>
         <faults.seconds>3600</faults.seconds>
         <faults.report>${project.build.directory}/random-faults.txt</faults.report>
       </properties>

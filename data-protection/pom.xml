@@ -10,9 +10,6 @@
   </parent>
   <artifactId>data-protection</artifactId>
   <description>Backups, the archive, history and undelete, encryption at rest, and the import</description>
-  <properties>
-    <skipTests>${lane.others.skip}</skipTests>
-  </properties>
   <dependencies>
     <dependency><groupId>io.trireme</groupId><artifactId>server-config</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>node</artifactId></dependency>

@@ -11,8 +11,6 @@
   <artifactId>deploy</artifactId>
   <description>The trireme command, the embedded control plane, packages and units</description>
   <properties>
-    <skipTests>${lane.others.skip}</skipTests>
-    <skipITs>${lane.clusters.skip}</skipITs>
     <!-- All jars that `./trireme` runs on are in lib/ of it; `./trireme build` makes a new one aside. -->
     <dist>${project.build.directory}/dist</dist>
   </properties>

@@ -10,9 +10,6 @@
   </parent>
   <artifactId>machine</artifactId>
   <description>Installation, host checks and local clusters</description>
-  <properties>
-    <skipTests>${lane.others.skip}</skipTests>
-  </properties>
   <dependencies>
     <dependency><groupId>io.trireme</groupId><artifactId>operations</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>operations</artifactId><type>test-jar</type><scope>test</scope></dependency>

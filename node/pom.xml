@@ -10,9 +10,6 @@
   </parent>
   <artifactId>node</artifactId>
   <description>The node agent: kubelet, pod network, service proxy, cluster DNS; and the hollow node</description>
-  <properties>
-    <skipTests>${lane.others.skip}</skipTests>
-  </properties>
   <dependencies>
     <dependency><groupId>io.trireme</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>serving</artifactId></dependency>

@@ -10,9 +10,6 @@
   </parent>
   <artifactId>operations</artifactId>
   <description>Status, and the plans that change a running cluster</description>
-  <properties>
-    <skipTests>${lane.others.skip}</skipTests>
-  </properties>
   <dependencies>
     <dependency><groupId>io.trireme</groupId><artifactId>data-protection</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>serving</artifactId><type>test-jar</type><scope>test</scope></dependency>

@@ -11,9 +11,7 @@
   <artifactId>raft-store</artifactId>
   <description>Replicated, ordered, multi-version key-value store on Apache Ratis and RocksDB</description>
   <properties>
-    <skipITs>${lane.clusters.skip}</skipITs>
     <it.forks>3</it.forks>
-    <faults.groups.excluded>chaos</faults.groups.excluded>
   </properties>
   <dependencies>
     <dependency><groupId>io.trireme</groupId><artifactId>common</artifactId></dependency>
@@ -46,7 +44,6 @@
         <configuration>
           <!-- The long ones first, so that no JVM ends long before the other. -->
           <runOrder>reversealphabetical</runOrder>
-          <excludedGroups>${faults.groups.excluded}</excludedGroups>
           <!-- A server's collector and compiler options (decisions 0021 and 0026). The serial collector pauses all members
                long enough to depose a leader, and without C2, TLS gets no AES instructions. -->
           <argLine>${test.jvm.args} -XX:-UseSerialGC -XX:+UseG1GC -Xmx1536m -XX:FreqInlineSize=50 -XX:MaxInlineLevel=4 -XX:InlineSmallCode=500 -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.005 -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::*,0.005</argLine>
@@ -61,7 +58,7 @@
   <profiles>
     <profile>
       <id>chaos</id>
-      <properties><faults.groups.excluded/></properties>
+      <properties><excludedGroups/></properties>
     </profile>
     <profile>
       <!-- A million seeds of the store's simulation, on all cores: mvn -pl raft-store -Psimulation test -->

@@ -10,9 +10,6 @@
   </parent>
   <artifactId>server-config</artifactId>
   <description>Settings and PKI</description>
-  <properties>
-    <skipTests>${lane.others.skip}</skipTests>
-  </properties>
   <dependencies>
     <dependency><groupId>io.trireme</groupId><artifactId>raft-store</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>apiserver</artifactId></dependency>

@@ -10,9 +10,6 @@
   </parent>
   <artifactId>server</artifactId>
   <description>One server, wired by hand, and the console</description>
-  <properties>
-    <skipTests>${lane.others.skip}</skipTests>
-  </properties>
   <dependencies>
     <dependency><groupId>io.trireme</groupId><artifactId>operations</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>metrics-server</artifactId></dependency>

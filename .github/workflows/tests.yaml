@@ -38,8 +38,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # `scenarios` reports itself as skipped, because the recordings are not in the repository.
-        step: [scenarios, simulation, fuzz, parsers, apply, add-ons, chaos, overload, restarts, image, package, systemd, kubeadm, ceph, arm64, upgrade, power-cuts, random-faults, life, against]
+        # `recordings` and `scenarios` report themselves as skipped, because the recordings are not in the repository.
+        step: [recordings, scenarios, simulation, fuzz, parsers, apply, programs, add-ons, chaos, overload, restarts, image, package, systemd, kubeadm, ceph, arm64, upgrade, power-cuts, random-faults, life, against]
     steps:
       - uses: actions/checkout@v4
         with:

@@ -54,11 +54,13 @@ final class NightlyScriptTest {
         List<String> summary = Files.readAllLines(clone.resolve("target/nightly/summary.txt"));
         assertEquals(
                 List.of(
+                        "recordings passed",
                         "scenarios passed",
                         "simulation passed",
                         "fuzz passed",
                         "parsers passed",
                         "apply passed",
+                        "programs passed",
                         "add-ons passed",
                         "chaos FAILED",
                         "overload FAILED",
@@ -102,7 +104,9 @@ final class NightlyScriptTest {
         var ended = run("scenarios");
 
         assertEquals(0, ended.code(), ended::output);
-        assertTrue(ended.output().matches("(?s)scenarios +skipped .*"), ended::output);
+        assertTrue(
+                ended.output().matches("(?s)scenarios +skipped .*it needs the recordings in .*"),
+                ended::output);
     }
 
     @Test

@@ -53,6 +53,9 @@ final class TestScriptTest {
                 "need_test_programs() { :; }; need_from_conda_forge() { :; }\n",
                 StandardOpenOption.APPEND);
         Files.createDirectories(clone.resolve("a/src/test"));
+        Files.writeString(
+                clone.resolve("pom.xml"),
+                "<module>raft-store</module>\n<module>a</module>\n<module>deploy</module>\n");
         program(
                 "bin/mvn",
                 """
@@ -60,13 +63,14 @@ final class TestScriptTest {
                   --version) echo 'Apache Maven 3.10.3' ;;
                   *' validate') exec maven/format ;;
                   *' verify') exec maven/build ;;
-                  *lane.others.skip*surefire:test) exec maven/unit ;;
-                  *lane.others.skip*) exec maven/clusters ;;
-                  *) exec maven/others "$@" ;;
+                  *-Dlane=unit-1*) exec maven/unit ;;
+                  *-Dlane=unit-2*) exec maven/others "$@" ;;
+                  *-Dlane=store*) exec maven/store "$@" ;;
+                  *) echo '[INFO] BUILD SUCCESS' ;;
                 esac\
                 """);
         program("maven/format", SUCCESS);
-        program("maven/clusters", PASSING);
+        program("maven/store", PASSING);
         program("maven/others", PASSING);
         program("maven/unit", PASSING);
         program("build/lint", "");
@@ -79,14 +83,14 @@ final class TestScriptTest {
         String output = run(0, "12 passed, 0 failed, 3 skipped");
         assertContains(output, "node: 5 unit tests");
         assertFalse(output.contains("[INFO]"), output);
-        assertContains(read("target/tests/others.log"), "BUILD SUCCESS");
-        assertContains(read("target/tests/times.tsv"), "others\tnode\ta.BTest\t1.5\t");
+        assertContains(read("target/tests/unit-2.log"), "BUILD SUCCESS");
+        assertContains(read("target/tests/times.tsv"), "unit-2\tnode\ta.BTest\t1.5\t");
     }
 
     @Test
     void aFailedTestIsShownWithItsCause() throws Exception {
         program(
-                "maven/clusters",
+                "maven/store",
                 """
                 echo '[INFO] --- failsafe:3.6.1:integration-test (default-cli) @ deploy ---
                 [ERROR] a.BIT.starts -- Time elapsed: 1 s <<< ERROR!
@@ -114,7 +118,7 @@ final class TestScriptTest {
         "maven/format,   1, '12 passed, 1 failed, 3 skipped'",
         "build/lint,     1, '12 passed, 1 failed, 3 skipped'",
         "build/train,    1, '12 passed, 1 failed, 3 skipped'",
-        "maven/clusters, 0, '8 passed, 1 failed, 2 skipped'"
+        "maven/store,    0, '8 passed, 1 failed, 2 skipped'"
     })
     void aFailedStepCountsAsAFailure(String step, int code, String lastLine) throws Exception {
         program(step, "echo the cause; exit " + code);
@@ -129,7 +133,44 @@ final class TestScriptTest {
         buildMakes("second");
         run(0, passed);
         assertEquals("second\n", read("deploy/target/dist/aot/server.aot"));
-        assertTrue(Files.exists(clone.resolve("deploy/target/dist/.built")));
+    }
+
+    @Test
+    void brieflyTrainedCachesDoNotCountAsBuilt() throws Exception {
+        Path built = clone.resolve("deploy/target/dist/.built");
+        String passed = "12 passed, 0 failed, 3 skipped";
+        run(0, passed);
+        run(0, passed);
+        assertFalse(Files.exists(built));
+
+        Files.createFile(built);
+        run(0, passed);
+        assertTrue(Files.exists(built));
+    }
+
+    @Test
+    void oneModuleRunsWithoutTheRest() throws Exception {
+        program("maven/store", "echo \"$@\"\n" + PASSING);
+
+        String output = run(0, "8 passed, 0 failed, 2 skipped", "raft-store");
+
+        assertContains(read("target/tests/store.log"), "-pl raft-store -am");
+        assertFalse(output.matches("(?s).*trireme: (unit-2|others|lint|format) .*"), output);
+        assertTrue(Files.exists(clone.resolve("raft-store/target/lanes/store")));
+        assertFalse(Files.exists(clone.resolve("a/target/lanes/store")));
+    }
+
+    @Test
+    void unknownModuleIsRejected() throws Exception {
+        run(1, "trireme: there is no module store, only: raft-store a deploy", "store");
+    }
+
+    @Test
+    void electionsWaitForTheOtherLanes() throws Exception {
+        program("maven/others", "sleep 1; : >ended\n" + PASSING);
+        program("maven/store", "[ -e ended ] || exit 1\n" + PASSING);
+
+        run(0, "12 passed, 0 failed, 3 skipped");
     }
 
     @Test
@@ -137,7 +178,7 @@ final class TestScriptTest {
         program(
                 "maven/others",
                 "exec >/dev/null 2>&1; trap ': >cleaned; exit' TERM; sleep 600 & : >running; wait");
-        var process = start("--quick");
+        var process = start("--quick", "a");
         try {
             await().forever().until(() -> Files.exists(clone.resolve("running")));
         } finally {
@@ -153,18 +194,14 @@ final class TestScriptTest {
                 "maven/others",
                 """
                 echo "$@"
-                mkdir -p a/target/reports && cd a/target/reports
-                echo '<skipped message="no recordings"/>' >TEST-a.ReplayTest.xml
-                touch -t 209901010000 TEST-a.ReplayTest.xml
                 exit 3\
                 """);
         Files.writeString(clone.resolve("a/src/test/MountTest.java"), "@Tag(\"root\")");
         Files.writeString(clone.resolve("a/src/test/PlainTest.java"), "");
         assertContains(
-                run(1, "0 passed, 1 failed, 0 skipped", "--quick", "-Dgroups=a,b"),
+                run(1, "0 passed, 1 failed, 0 skipped", "--quick", "a", "-Dgroups=a,b"),
                 "-Dgroups=(a|b)&!root&!linux ",
-                "need root:\n  MountTest\n",
-                "testing.md):\n  ReplayTest\n");
+                "need root:\n  MountTest\n");
         assertFalse(Files.exists(clone.resolve("deploy/target/dist")));
     }
 

@@ -3,6 +3,7 @@ package io.trireme.apiserver.differential;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -18,6 +19,7 @@ import java.util.TreeMap;
  * Compares {@code -Ddifferential.sequences} sequences, from {@code -Ddifferential.seed} on, with a
  * kube-apiserver. {@code -Dgolden.rewrite} records the {@link Digests} instead.
  */
+@Tag("on-request")
 @EnabledIfSystemProperty(
         named = "differential.apiserver",
         matches = ".+",

@@ -2,6 +2,7 @@ package io.trireme.apiserver.differential;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -17,6 +18,7 @@ import java.util.TreeSet;
  * -Ddifferential.seed} and {@code -Ddifferential.density} choose the {@link Workload}; {@code
  * -Dgolden.rewrite} records the {@link Digests} instead.
  */
+@Tag("on-request")
 @EnabledIfSystemProperty(
         named = "differential.apiserver",
         matches = ".+",

@@ -16,6 +16,7 @@ import io.trireme.chaos.life.plan.Shortener;
 import io.trireme.chaos.life.plan.StepType;
 import io.trireme.deploy.life.runtime.Simulated;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -35,6 +36,7 @@ final class LifeSearchTest {
     private static final int LIVES_PER_PAIR_MAX = 500;
 
     @Test
+    @Tag("on-request")
     @EnabledIfSystemProperty(named = "life.seconds", matches = ".+")
     void newSeedsKeepTheInvariants() throws IOException {
         List<StepType> types = chosenSteps();
@@ -112,6 +114,7 @@ final class LifeSearchTest {
     }
 
     @Test
+    @Tag("on-request")
     @EnabledIfSystemProperty(named = "life.plan", matches = ".+")
     void savedPlansKeepTheInvariants() throws IOException {
         boolean failed = false;
@@ -144,6 +147,7 @@ final class LifeSearchTest {
 
     /** Runs each operation once for each of its crashes, or for a sample of so many. */
     @Test
+    @Tag("on-request")
     @EnabledIfSystemProperty(named = "life.crashes", matches = ".+")
     void operationsSurviveACrashAfterEveryWrite() throws IOException {
         long seed = Long.getLong("life.seed", 1);

@@ -16,6 +16,7 @@ import java.util.stream.LongStream;
  * {@code -Dpower.cuts=N} power cuts, from the seed {@code -Dpower.seed}. Each seed takes a new
  * cluster through one cut per {@link Moment}. Every third cluster has a single member.
  */
+@Tag("on-request")
 @EnabledIfSystemProperty(named = "power.cuts", matches = "\\d+", disabledReason = "nightly")
 @Tag("root")
 final class SeededPowerCutsIT {

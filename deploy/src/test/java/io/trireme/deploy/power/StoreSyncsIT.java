@@ -41,6 +41,7 @@ final class StoreSyncsIT {
     /** Shows that the test above depends on each of these syncs. */
     @ParameterizedTest
     @ValueSource(strings = {".*/log_inprogress_.*", ".*/sm/.*/MANIFEST.*", ".*/current/"})
+    @Tag("on-request")
     @EnabledIfSystemProperty(named = "power.cuts", matches = "\\d+", disabledReason = "nightly")
     void withoutASyncTheyDoNot(String ignoredSyncs) throws IOException {
         try (var rack = Rack.mount(root, 1)) {
