@@ -1,9 +1,8 @@
 package io.trireme.common.pem;
 
-import io.trireme.common.text.TextFiles;
-
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -109,12 +108,9 @@ public final class Pem {
     }
 
     private static List<PemBlock> blocks(byte[] pem, String what, String typePattern) {
-        String text;
-        try {
-            text = TextFiles.decode(pem, "it");
-        } catch (IOException e) {
-            throw new IllegalArgumentException("no PEM text: " + e.getMessage(), e);
-        }
+        // Keep only ASCII: a comment in a stored CA bundle may have any encoding, as in Kubernetes.
+        String text =
+                new String(pem, StandardCharsets.US_ASCII).replaceAll("[\\x00\\P{ASCII}]", "");
         var blocks =
                 PemBlock.all(text).stream()
                         .filter(block -> block.type().matches(typePattern))

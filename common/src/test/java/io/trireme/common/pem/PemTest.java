@@ -94,6 +94,13 @@ final class PemTest {
                 Pem.certificates(("\ufeff" + A).getBytes(Charset.forName(charset))));
     }
 
+    @Test
+    void commentInAnotherEncodingIsIgnored() {
+        assertEquals(
+                Pem.certificates(bytes(A)),
+                Pem.certificates(("# Zo\u00eb\n" + A).getBytes(Charset.forName("ISO-8859-1"))));
+    }
+
     /** As {@code openssl ecparam -genkey} writes it: the curve's name, then the key. */
     @ParameterizedTest
     @CsvSource({"EC PRIVATE KEY", "ECDSA PRIVATE KEY", "PRIVATE KEY"})

@@ -242,10 +242,7 @@ final class ClusterPkiTest {
                 StandardCopyOption.REPLACE_EXISTING);
         assertTrue(checked("admin", NOW).endsWith("admin.crt"));
         Files.write(folder.resolve("admin.crt"), new byte[] {(byte) 0xff, 0, 1});
-        assertTrue(
-                checked("admin", NOW)
-                        .endsWith(
-                                "admin.crt holds no PEM text: it is not valid UTF-8 or UTF-16; save it as UTF-8"));
+        assertTrue(checked("admin", NOW).endsWith("admin.crt holds no certificate in PEM"));
         Files.writeString(
                 folder.resolve("admin.crt"),
                 "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n");
