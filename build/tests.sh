@@ -291,6 +291,7 @@ run_tests() {
       -q | --quiet) ;; # The results are read from Maven's output.
       -Dgroups=*) groups="(${1#*=})" groups=${groups//,/|} ;;
       -pl | --projects | -rf | --resume-from) [ $# -gt 1 ] || fail "$1 needs a module"; maven+=("$1" "$2"); shift ;;
+      -P | -T | -D) [ $# -gt 1 ] || fail "$1 needs a value"; maven+=("$1$2") maven_in_root+=("$1$2"); shift ;;
       -pl* | --projects=* | --resume-from=*) maven+=("$1") ;;
       -*) maven+=("$1") maven_in_root+=("$1") ;;
       *) grep -qxF -- "${1%/}" <<<"$(all_modules)" || fail "there is no module $1, only: $(all_modules | xargs)"

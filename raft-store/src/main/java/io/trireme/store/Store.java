@@ -69,7 +69,7 @@ public interface Store extends AutoCloseable {
     /**
      * Compacts up to a revision, and removes the compacted values from all of this member's files:
      * state, snapshots and log. It rewrites the whole state and has no time limit. Call it on every
-     * member, and again after a failure. It needs {@link ClusterVersion#ENCRYPTION}.
+     * member, and again after a failure.
      */
     default void erase(Revision floor) {
         if (compact(floor) instanceof CompactionOutcome.Future(var current)) {

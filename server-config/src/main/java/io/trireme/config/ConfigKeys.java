@@ -31,8 +31,9 @@ public final class ConfigKeys {
     private static final SortedMap<String, Key> KEYS = classify();
 
     /**
-     * The cluster settings that release 0.3.0 lacks and would ignore. A server reports these even
-     * with their default, to show that it knows them.
+     * The cluster settings that a server reports even with their default, to show that it knows
+     * them. Release 0.4.0 expects that of the ones that it has. Add every new setting, since that
+     * release would ignore it.
      */
     public static final Set<String> ADDED_SETTINGS =
             Set.of(

@@ -86,21 +86,21 @@ final class TreeReader {
             case VALUE_TRUE -> NODES.booleanNode(true);
             case VALUE_FALSE -> NODES.booleanNode(false);
             case VALUE_NUMBER_INT -> integer(parser);
-            case VALUE_NUMBER_FLOAT -> finite(parser.getDoubleValue(), parser);
+            case VALUE_NUMBER_FLOAT -> finite(parser.getDoubleValue());
             default -> throw new IllegalStateException("token " + parser.currentToken());
         };
     }
 
     private static JsonNode integer(JsonParser parser) {
         if (parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER) {
-            return finite(parser.getBigIntegerValue().doubleValue(), parser);
+            return finite(parser.getBigIntegerValue().doubleValue());
         }
         long value = parser.getLongValue();
         // One form for one number, wherever it came from: trees are compared.
         return value == (int) value ? NODES.numberNode((int) value) : NODES.numberNode(value);
     }
 
-    private static JsonNode finite(double value, JsonParser parser) {
+    private static JsonNode finite(double value) {
         if (!Double.isFinite(value)) {
             throw Json.malformed("a number is too large for 64 bits");
         }

@@ -37,7 +37,7 @@ record Sample(ObjectNode object, Schema schema, String collection, List<String> 
                         definition.schema(),
                         (definition.namespaced() ? namespaced : prefix) + "/" + definition.plural(),
                         WHOLE_OBJECT.stream()
-                                .filter(definition.subresources()::containsKey)
+                                .filter(name -> definition.subresources().containsKey(name))
                                 .toList());
             }
         }

@@ -107,12 +107,19 @@ public final class Pem {
         return "-----BEGIN " + type + "-----\n" + base64 + "\n-----END " + type + "-----\n";
     }
 
+    /** Reads a PEM file's text. */
+    public static String readText(Path file) throws IOException {
+        return ascii(Files.readAllBytes(file));
+    }
+
+    /** Keeps only ASCII, since comments between the blocks may have any encoding. */
+    private static String ascii(byte[] pem) {
+        return new String(pem, StandardCharsets.US_ASCII).replaceAll("[\\x00\\P{ASCII}]", "");
+    }
+
     private static List<PemBlock> blocks(byte[] pem, String what, String typePattern) {
-        // Keep only ASCII: a comment in a stored CA bundle may have any encoding, as in Kubernetes.
-        String text =
-                new String(pem, StandardCharsets.US_ASCII).replaceAll("[\\x00\\P{ASCII}]", "");
         var blocks =
-                PemBlock.all(text).stream()
+                PemBlock.all(ascii(pem)).stream()
                         .filter(block -> block.type().matches(typePattern))
                         .toList();
         if (blocks.isEmpty()) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.Maps;
 
+import io.trireme.common.pem.Pem;
 import io.trireme.common.text.TextFiles;
 import io.trireme.config.ArchiveUrl;
 
@@ -152,7 +153,7 @@ final class S3Clients {
                     CertificateFactory.getInstance("X.509")
                             .generateCertificates(
                                     new ByteArrayInputStream(
-                                            TextFiles.read(Path.of(file)).getBytes(UTF_8)));
+                                            Pem.readText(Path.of(file)).getBytes(UTF_8)));
             var store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
             for (var certificate : certificates) {

@@ -1,7 +1,7 @@
 package io.trireme.machine.cluster;
 
 import io.trireme.api.io.Durable;
-import io.trireme.common.text.TextFiles;
+import io.trireme.common.pem.Pem;
 import io.trireme.config.ConfigException;
 import io.trireme.config.HostPort;
 import io.trireme.config.pki.ClusterPki.ClientFiles;
@@ -107,6 +107,6 @@ final class Kubeconfig {
 
     private static String base64(Path file) throws IOException {
         return Base64.getEncoder()
-                .encodeToString(TextFiles.read(file).getBytes(StandardCharsets.UTF_8));
+                .encodeToString(Pem.readText(file).getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -8,7 +8,7 @@ import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
-import io.trireme.common.text.TextFiles;
+import io.trireme.common.pem.Pem;
 import io.trireme.config.HostPort;
 import io.trireme.config.ServerConfig;
 import io.trireme.config.feature.Feature;
@@ -49,7 +49,7 @@ public record TokenRoute(ServerConfig config, Supplier<ApiClient> admin, Instant
             JoinToken token =
                     new ClusterTokens(admin, pkiDir).create(server, lifetime.map(now::plus), node);
             return new Created(
-                    token.text(), servers.stream().map(HostPort::url).toList(), TextFiles.read(ca));
+                    token.text(), servers.stream().map(HostPort::url).toList(), Pem.readText(ca));
         }
     }
 

@@ -1,6 +1,6 @@
 package io.trireme.operations.rotation;
 
-import io.trireme.common.text.TextFiles;
+import io.trireme.common.pem.Pem;
 import io.trireme.config.pki.OffSiteKeyUpload;
 import io.trireme.config.wait.Wait;
 import io.trireme.operations.Attempt;
@@ -53,7 +53,7 @@ record ClusterSteps(CaRotation.Parts parts, RotationStore store) {
 
     void publish(Attempt attempt) throws IOException, InterruptedException {
         objects(attempt)
-                .publish(keys().bundle().pem(), TextFiles.read(parts.config().frontProxyCa()));
+                .publish(keys().bundle().pem(), Pem.readText(parts.config().frontProxyCa()));
     }
 
     void awaitNodes(Attempt attempt) throws IOException, InterruptedException {

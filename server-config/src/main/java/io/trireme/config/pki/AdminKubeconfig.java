@@ -3,7 +3,6 @@ package io.trireme.config.pki;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.common.pem.Pem;
-import io.trireme.common.text.TextFiles;
 import io.trireme.config.ServerConfig;
 
 import java.io.IOException;
@@ -111,6 +110,6 @@ public record AdminKubeconfig(Path file, ClusterPki.ClientFiles admin) {
     }
 
     private static String read(Path file) throws IOException {
-        return TextFiles.read(file);
+        return Pem.readText(file);
     }
 }

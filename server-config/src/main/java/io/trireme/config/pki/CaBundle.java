@@ -2,7 +2,6 @@ package io.trireme.config.pki;
 
 import io.trireme.api.pem.ClusterTrust;
 import io.trireme.common.pem.Pem;
-import io.trireme.common.text.TextFiles;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +29,7 @@ public record CaBundle(
      */
     public static CaBundle read(Path pkiDir, Instant now) throws IOException {
         var files = CertificateFiles.of(pkiDir, "ca");
-        String pem = TextFiles.read(files.certificate());
+        String pem = Pem.readText(files.certificate());
         List<X509Certificate> cas = Credential.readComplete(files.certificate());
         if (!files.exist()) {
             return new CaBundle(pem, cas, Optional.empty(), false, false);

@@ -3,7 +3,6 @@ package io.trireme.config.pki;
 import io.trireme.api.pem.ClusterTrust;
 import io.trireme.api.text.Sha256;
 import io.trireme.common.pem.Pem;
-import io.trireme.common.text.TextFiles;
 import io.trireme.config.ConfigException;
 import io.trireme.config.ServerConfig;
 
@@ -264,7 +263,7 @@ public record CaFiles(Path pkiDir) {
 
     private void write(String name, String text) throws IOException {
         Path file = pkiDir.resolve(name);
-        if (!TextFiles.read(file).equals(text)) {
+        if (!Pem.readText(file).equals(text)) {
             PemFiles.write(file, text, KEYS.contains(name));
         }
     }

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.trireme.api.nodeclaim.NodeClaim;
 import io.trireme.common.pem.Pem;
-import io.trireme.common.text.TextFiles;
 import io.trireme.config.ConfigException;
 
 import org.bouncycastle.asn1.DEROctetString;
@@ -170,7 +169,7 @@ public final class CertificateAuthority {
 
     private static List<X509Certificate> readCrossCertificate(Path keyFile, X509Certificate own)
             throws IOException {
-        if (!TextFiles.read(keyFile).contains("-----BEGIN CERTIFICATE-----")) {
+        if (!Pem.readText(keyFile).contains("-----BEGIN CERTIFICATE-----")) {
             return List.of();
         }
         return PemFiles.readCertificates(keyFile).stream()

@@ -1,6 +1,6 @@
 package io.trireme.config.pki;
 
-import io.trireme.common.text.TextFiles;
+import io.trireme.common.pem.Pem;
 import io.trireme.config.ConfigException;
 import io.trireme.config.ServerConfig;
 
@@ -35,7 +35,7 @@ public record Credential(List<X509Certificate> chain, PrivateKey key, List<X509C
 
     /** A bundle that is still being copied may begin with a whole certificate. */
     static List<X509Certificate> readComplete(Path file) throws IOException {
-        if (UNFINISHED_BLOCK.matcher(TextFiles.read(file)).find()) {
+        if (UNFINISHED_BLOCK.matcher(Pem.readText(file)).find()) {
             throw new ConfigException(file + " ends in the middle of a certificate");
         }
         return PemFiles.readCertificates(file);

@@ -3,7 +3,6 @@ package io.trireme.config.pki;
 import io.trireme.api.text.Sha256;
 import io.trireme.common.pem.Pem;
 import io.trireme.common.pem.PemBlock;
-import io.trireme.common.text.TextFiles;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,7 +19,7 @@ public final class ElectionSecret {
 
     public static byte[] read(Path pkiDir) throws IOException {
         Path file = ClusterPki.tokenKey(pkiDir);
-        for (var block : PemBlock.all(TextFiles.read(file))) {
+        for (var block : PemBlock.all(Pem.readText(file))) {
             if (block.type().equals(TYPE)) {
                 return block.der();
             }

@@ -2,7 +2,6 @@ package io.trireme.config.pki;
 
 import io.trireme.common.pem.Pem;
 import io.trireme.common.pem.PemBlock;
-import io.trireme.common.text.TextFiles;
 import io.trireme.config.ConfigException;
 
 import org.bouncycastle.crypto.params.AsymmetricKeyParameter;
@@ -130,7 +129,7 @@ public record ImportedPki(Path directory, boolean k3s) {
     private static List<PublicKey> readPublicKeys(Path file) throws IOException {
         var keys = new ArrayList<PublicKey>();
         try {
-            for (var block : PemBlock.all(TextFiles.read(file))) {
+            for (var block : PemBlock.all(Pem.readText(file))) {
                 byte[] pem = Pem.text(block.type(), block.der()).getBytes(StandardCharsets.UTF_8);
                 if (block.type().endsWith("PUBLIC KEY")) {
                     keys.addAll(Pem.publicKeys(pem));

@@ -40,7 +40,7 @@ public record RecoveryKeys(List<RecoveryKey> all) {
         return new RecoveryKeys(keys);
     }
 
-    /** The key with which a server seals; a cluster of the first release has none. */
+    /** The key with which a server seals; a cluster may have been created without one. */
     public static Optional<RecoveryKey> findCurrent(Path pkiDir) throws IOException {
         Path file = RecoveryKey.file(pkiDir);
         return Files.notExists(file) ? Optional.empty() : Optional.of(RecoveryKey.read(file));

@@ -1,6 +1,6 @@
 package io.trireme.config.pki;
 
-import io.trireme.common.text.TextFiles;
+import io.trireme.common.pem.Pem;
 import io.trireme.config.ConfigException;
 
 import java.io.IOException;
@@ -69,7 +69,7 @@ public record SharedSecrets(SortedMap<String, String> files) {
         for (String name : NAMES) {
             Path file = pkiDir.resolve(name);
             if (Files.exists(file)) {
-                files.put(name, TextFiles.read(file));
+                files.put(name, Pem.readText(file));
             }
         }
         return new SharedSecrets(files);
