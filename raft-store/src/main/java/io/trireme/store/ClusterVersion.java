@@ -9,8 +9,6 @@ public record ClusterVersion(int value) implements Comparable<ClusterVersion> {
     /** The version of stored data that names none, and of an empty state. */
     public static final ClusterVersion INITIAL = new ClusterVersion(1);
 
-    public static final ClusterVersion ARCHIVE = new ClusterVersion(3);
-
     /** The claims of deleted Nodes are compacted into shared ConfigMaps. */
     public static final ClusterVersion REVOKED_NODES = new ClusterVersion(4);
 

@@ -28,8 +28,6 @@ public record SecretsStatus(
         List<Server> servers,
         List<String> undecryptable,
         List<String> warnings) {
-    public static final String VERSION_TOO_LOW =
-            "encryption needs cluster version 2; upgrade all servers and run `trireme upgrade finish`";
 
     /** The progress of the current key generation. */
     public enum Progress {
