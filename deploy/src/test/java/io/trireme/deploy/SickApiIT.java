@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ import java.util.Map;
 final class SickApiIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final List<String> NAMES = List.of("server-1", "server-2", "server-3");
+    private static final int CONNECTIONS_MAX = 100;
     private static final String TERMINATING =
             """
             {"kind":"Namespace","apiVersion":"v1","metadata":{"name":"kube-system",\
@@ -47,6 +49,7 @@ final class SickApiIT {
 
     @TempDir private Path directory;
     private final List<Server> opened = new ArrayList<>();
+    private final List<Socket> idle = new ArrayList<>();
     private TestCluster servers;
     private LocalCluster cluster;
 
@@ -55,17 +58,29 @@ final class SickApiIT {
         servers = TestCluster.of(directory.resolve("cluster"), 3);
         cluster = servers.files();
         LocalSettings.change(
-                cluster, Map.of("quota-backend-bytes", "16MiB", "backup-interval", "0"), List.of());
+                cluster,
+                Map.of(
+                        "quota-backend-bytes",
+                        "16MiB",
+                        "api-connections-max",
+                        "" + CONNECTIONS_MAX,
+                        "backup-interval",
+                        "0"),
+                List.of());
     }
 
     @AfterEach
-    void stop() {
+    void stop() throws IOException {
+        for (Socket socket : idle) {
+            socket.close();
+        }
         servers.close();
     }
 
     /** The servers cannot create the default roles in kube-system, so none becomes ready. */
     @Test
-    void unreadyServersWithAFullStoreChangeMembersAndSendABackup() throws Exception {
+    void unreadyServersWithAFullStoreAndNoFreeConnectionChangeMembersAndSendABackup()
+            throws Exception {
         fillStore();
         for (String name : NAMES) {
             open(name);
@@ -73,6 +88,10 @@ final class SickApiIT {
         patiently().untilAsserted(() -> assertPrints("server-3 .* voter", "store member list"));
         for (String name : NAMES) {
             assertTrue(get(name, "/readyz") >= 500);
+            var api = cluster.configuration(name).ownApi();
+            for (int i = 0; i < 2 * CONNECTIONS_MAX; i++) {
+                idle.add(new Socket(api.host(), api.port()));
+            }
         }
 
         assertBackupIsWhole();

@@ -187,6 +187,12 @@ public final class ApiServer implements AutoCloseable {
                             server.failures,
                             parts.clock(),
                             parts.metrics());
+            // An administrator must be able to change members and take a backup on a full server.
+            server.http.reserveConnectionsFor(client ->
+                    server.certificates
+                            .find(client, parts.clock().instant())
+                            .filter(user -> user.in(User.MASTERS))
+                            .isPresent());
         } catch (RuntimeException e) {
             server.close();
             throw e;

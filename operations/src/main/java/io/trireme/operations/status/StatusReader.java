@@ -2,8 +2,6 @@ package io.trireme.operations.status;
 
 import static io.trireme.operations.status.ServerStatus.unreachable;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.common.base.Throwables;
 import com.google.common.collect.Comparators;
 
@@ -31,7 +29,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -178,15 +175,6 @@ public final class StatusReader implements AutoCloseable {
     public <T> T get(ServerStatus server, String path, Class<T> type)
             throws IOException, InterruptedException {
         return call(server, ApiCall.get(path), type);
-    }
-
-    /** Posts plain text to one server, whose name an error begins with. */
-    public JsonNode post(ServerStatus server, String path, String body)
-            throws IOException, InterruptedException {
-        return call(
-                server,
-                new ApiCall("POST", path, new TreeMap<>(), body.getBytes(UTF_8)),
-                JsonNode.class);
     }
 
     private <T> T call(ServerStatus server, ApiCall call, Class<T> type)

@@ -87,7 +87,7 @@ public final class ConnectionLimit {
     }
 
     /** Skips the handlers, whose graceful close would keep the descriptor open for seconds. */
-    private static void closeAtOnce(Channel channel) {
+    static void closeAtOnce(Channel channel) {
         var first = channel.pipeline().firstContext();
         var _ = first == null ? channel.close() : first.close();
     }

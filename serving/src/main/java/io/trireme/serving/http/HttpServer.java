@@ -35,10 +35,12 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Listens, speaks TLS with HTTP/2 or HTTP/1.1, and hands requests to one handler. */
@@ -52,6 +54,7 @@ public final class HttpServer implements AutoCloseable {
     private static final int HANDSHAKES_PART = 20;
 
     private static final int BACKLOG = 1024;
+    private static final int RESERVED_CONNECTIONS = 32;
 
     private static final Duration REFUSALS_TOLD_EVERY = Duration.ofMinutes(1);
 
@@ -66,6 +69,8 @@ public final class HttpServer implements AutoCloseable {
 
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final ConnectionLimit limit;
+    private final ConnectionLimit reserve = new ConnectionLimit(RESERVED_CONNECTIONS);
+    private volatile Optional<Predicate<X509Certificate>> reservedFor = Optional.empty();
     private final Counter handshakeErrors;
     private final Counter refusedConnections;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -221,12 +226,23 @@ public final class HttpServer implements AutoCloseable {
         tls.replace(ServerTls.ofNative(chain, key, cas));
     }
 
+    /**
+     * Keeps a few connections beyond the limit for these client certificates. Other clients lose
+     * such a connection after its handshake. The predicate is called on an event loop.
+     */
+    public void reserveConnectionsFor(Predicate<X509Certificate> clients) {
+        reservedFor = Optional.of(clients);
+    }
+
     private void accept(Channel channel) {
         var outcome = limit.admit(channel, config.trusted().isEmpty());
         if (outcome != ConnectionLimit.Outcome.ADMITTED) {
             countRefusal();
         }
-        if (outcome == ConnectionLimit.Outcome.REJECTED) {
+        boolean full = outcome == ConnectionLimit.Outcome.REJECTED;
+        if (full
+                && (reservedFor.isEmpty()
+                        || reserve.admit(channel, false) == ConnectionLimit.Outcome.REJECTED)) {
             // Before the handshake, so that it costs next to nothing; the client sees no reason.
             var _ = channel.close();
             return;
@@ -239,10 +255,20 @@ public final class HttpServer implements AutoCloseable {
         }
         connections.add(channel);
         Handshake.begin(channel, tls.get().context(), parts, handshakeErrors);
-        config.trusted().ifPresent(trusted -> pinAfterHandshake(channel, trusted));
+        if (full) {
+            afterHandshake(
+                    channel, reservedFor.orElseThrow(), reserve::pin, ConnectionLimit::closeAtOnce);
+        } else {
+            config.trusted()
+                    .ifPresent(trusted -> afterHandshake(channel, trusted, limit::pin, _ -> {}));
+        }
     }
 
-    private void pinAfterHandshake(Channel channel, Predicate<X509Certificate> trusted) {
+    private static void afterHandshake(
+            Channel channel,
+            Predicate<X509Certificate> trusted,
+            Consumer<Channel> ifTrusted,
+            Consumer<Channel> otherwise) {
         var _ =
                 channel.pipeline()
                         .get(SslHandler.class)
@@ -250,7 +276,9 @@ public final class HttpServer implements AutoCloseable {
                         .addListener(handshake -> {
                             if (handshake.isSuccess()
                                     && Peer.of(channel).certificate().filter(trusted).isPresent()) {
-                                limit.pin(channel);
+                                ifTrusted.accept(channel);
+                            } else {
+                                otherwise.accept(channel);
                             }
                         });
     }

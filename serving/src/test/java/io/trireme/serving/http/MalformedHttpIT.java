@@ -26,12 +26,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.http.HttpClient.Version;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
+
+import javax.net.ssl.SSLException;
 
 /** What is no request, or too large, is refused, and others are served. */
 final class MalformedHttpIT {
@@ -154,6 +157,25 @@ final class MalformedHttpIT {
                 .until(() ->
                         wire.metrics.counter("apiserver_tls_handshake_errors_total").getCount()
                                 == 1);
+    }
+
+    @Test
+    void reserveClosesTheConnectionOfAnotherClient() throws Exception {
+        wire.serve(
+                LIMITS.toBuilder().connectionsMax(1).build(),
+                (_, target) -> target.send(ok(text(1))));
+        wire.server().reserveConnectionsFor(_ -> true);
+        try (var first = wire.socket()) {
+            first.startHandshake();
+            String response;
+            try (var anonymous = wire.socket()) {
+                write(anonymous, "GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
+                response = readToEnd(anonymous);
+            } catch (SocketException | SSLException _) {
+                response = "";
+            }
+            assertEquals("", response);
+        }
     }
 
     @Test
