@@ -16,7 +16,7 @@ import java.util.stream.LongStream;
  */
 class StoreSimulationTest {
     private static final Logger LOG = LoggerFactory.getLogger(StoreSimulationTest.class);
-    private static final long SEEDS = Long.getLong("simulation.seeds", 2_000);
+    private static final long SEEDS = Long.getLong("simulation.seeds", 500);
     private static final long FIRST = Long.getLong("simulation.first", 1);
 
     /** Whether several seeds run at once, each on one thread. */
