@@ -28,6 +28,7 @@ token=$("$release/trireme" token create --worker | grep -oP -- '--token \K\S+')
 
 export -f empty_machine
 export release out token
+# shellcheck disable=SC2016 # The inner shell expands it.
 unshare --mount bash -euc 'empty_machine
   containerd >/var/log/containerd.log 2>&1 &
   until ctr version >/dev/null 2>&1; do sleep 1; done

@@ -35,7 +35,7 @@ YAML
 kubectl wait --for=condition=Ready pod/writer --timeout=120s
 root=$work/node-1/var/lib
 until [ -e "$root/trireme/agent/kubelet-serving.pem" ] &&
-  find "$root/trireme/agent/saved-state" -name 'pods-*' | grep -q . && [ -s "$root"/trireme-volumes/*/file ]; do sleep 1; done
+  find "$root/trireme/agent/saved-state" -name 'pods-*' | grep -q . && grep -qs . "$root"/trireme-volumes/*/file; do sleep 1; done
 # The keys protect nothing: their cluster is deleted. tar keeps the volumes' modes and links.
 mkdir -p "$2"
 jar --create --no-manifest --file "$2/agent.zip" -C "$root/trireme" agent
