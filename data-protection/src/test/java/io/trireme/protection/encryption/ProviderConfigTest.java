@@ -125,7 +125,7 @@ final class ProviderConfigTest {
                     [secrets] | [aesgcm: {keys: [{name: a, secret: c2VjcmV0}]}] | secret has 6 bytes
                     [secrets] | [aesgcm: {keys: [{name: a, secret: c2VjcmV0!}]}] | is not base64
                     [secrets] | [aesgcm: {keys: [{secret: c2VjcmV0}]}] | needs a name
-                    [secrets] | [aesgcm: {keys: [{secret: c2VjcmV0] | is not valid YAML
+                    [secrets] | [aesgcm: {keys: [{secret: c2VjcmV0] | yaml: line 5, column 48: expected
                     [secrets] | [{identity: {}, aescbc: {}}] | exactly one provider
                     [secrets] | [rot13: {}] | rot13"; the fields are aesgcm
                     [secrets] | [aesgcm: {keys: [{"secret:c2VjcmV0"}]}] | unknown field

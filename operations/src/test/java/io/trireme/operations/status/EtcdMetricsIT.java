@@ -287,6 +287,10 @@ final class EtcdMetricsIT {
 
     @Test
     void aWriteWithoutQuorumIsPendingAndThenFailed() throws Exception {
+        // A new cluster proposes nothing before its first quorum.
+        openAll();
+        put(stores.get("a"));
+        closeAll();
         RatisStore alone = open("a");
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var write = threads.submit(() -> put(alone));
