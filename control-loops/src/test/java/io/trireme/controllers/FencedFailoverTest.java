@@ -414,6 +414,22 @@ final class FencedFailoverTest {
     }
 
     @Test
+    void podThatSharesItsVolumeWithAnOrdinaryPodStays() throws InterruptedException {
+        server.add(
+                pod.edit()
+                        .editMetadata()
+                        .withName("reader")
+                        .withUid("second")
+                        .withAnnotations(Map.of())
+                        .endMetadata()
+                        .build());
+        start();
+        renew(17, uid);
+
+        assertStays("it shares its volume pv with the pod reader, which stays on the node");
+    }
+
+    @Test
     void podsThatShareAVolumeMoveOnlyTogether() throws InterruptedException {
         Pod second =
                 server.add(
