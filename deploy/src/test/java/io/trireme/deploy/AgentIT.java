@@ -64,6 +64,7 @@ import io.trireme.operations.join.OwnServerTokens;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,6 +104,7 @@ import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
 
 /** Agents join a real control plane. None of them runs a part that changes the machine. */
+@Timeout(600)
 final class AgentIT {
     private static final KubeletPolicy UNUSED_POLICY =
             new KubeletPolicy(
