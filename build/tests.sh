@@ -200,13 +200,11 @@ start_lane() {
 # all_but MODULES: the pattern of the other modules
 all_but() { all_modules | grep -vxE "$1" | paste -s -d '|' -; }
 
-# These lanes are about equally long. The tests of the third mostly wait.
+# These two lanes are about equally long.
 start_unit_lanes() {
-  local first='common|raft-store|api-machinery|serving|apiserver|client|leader-election'
-  local third='data-protection|operations|server|deploy'
+  local first='common|raft-store|api-machinery|serving|apiserver|client|leader-election|data-protection'
   start_lane unit-1 unit "$first"
-  start_lane unit-2 unit "$(all_but "$first|$third")"
-  start_lane unit-3 unit "$third"
+  start_lane unit-2 unit "$(all_but "$first")"
 }
 
 run_quick_tests() {
