@@ -57,12 +57,15 @@ class WorkloadControllersTest {
                 shop.assertComplete("web", 4);
                 assertTrue(!shop.onlyActiveSet().getMetadata().getName().equals(first));
             });
-            var images =
-                    shop.pods().stream()
-                            .map(pod -> pod.getSpec().getContainers().getFirst().getImage())
-                            .distinct()
-                            .toList();
-            assertEquals(List.of("img:2"), images);
+            // The status does not count an old pod that is still terminating.
+            eventually(() -> {
+                var images =
+                        shop.pods().stream()
+                                .map(pod -> pod.getSpec().getContainers().getFirst().getImage())
+                                .distinct()
+                                .toList();
+                assertEquals(List.of("img:2"), images);
+            });
             eventually(() -> {
                 List<String> messages = shop.messages("ScalingReplicaSet");
                 assertTrue(

@@ -144,9 +144,21 @@ final class TestArchive implements AutoCloseable {
 
     static void await(Check check) throws IOException, InterruptedException {
         long start = System.nanoTime();
-        while (!check.holds()) {
+        while (!holdsYet(check)) {
             assertTrue(System.nanoTime() - start < LIMIT.toNanos(), "the condition never held");
             Thread.sleep(20);
+        }
+    }
+
+    /** After a slow full backup, the follower rests for longer than a reader waits for it. */
+    private static boolean holdsYet(Check check) throws IOException, InterruptedException {
+        try {
+            return check.holds();
+        } catch (IOException e) {
+            if (String.valueOf(e.getMessage()).startsWith("the archive has not caught up")) {
+                return false;
+            }
+            throw e;
         }
     }
 
