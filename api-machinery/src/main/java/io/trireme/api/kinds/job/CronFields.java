@@ -8,8 +8,11 @@ import java.util.Optional;
 /**
  * The five fields of a schedule, each as bits of the numbers it holds. When both the day of the
  * month and the day of the week are restricted, either is enough.
+ *
+ * @param fixedTime whether neither the minute nor the hour begins with a wildcard
  */
-record CronFields(long minutes, long hours, long days, long months, long weekdays) {
+record CronFields(
+        long minutes, long hours, long days, long months, long weekdays, boolean fixedTime) {
     /** The bit of a field that is not restricted ({@code *}); no number is so high. */
     static final long ANY = Long.MIN_VALUE;
 

@@ -113,8 +113,10 @@ final class CronParser {
                 }
             }
         }
+        boolean fixedTime = parts.stream().limit(2).noneMatch(part -> part.matches("[*?].*"));
         return new Fields(
-                new CronFields(numbers[0], numbers[1], numbers[2], numbers[3], numbers[4]));
+                new CronFields(
+                        numbers[0], numbers[1], numbers[2], numbers[3], numbers[4], fixedTime));
     }
 
     private static Times every(String text) throws RefusedException {

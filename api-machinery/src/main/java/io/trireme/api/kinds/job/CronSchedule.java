@@ -7,6 +7,7 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.time.zone.ZoneOffsetTransition;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * When a CronJob starts its Jobs: five fields as cron has them, a descriptor such as {@code
@@ -14,7 +15,8 @@ import java.util.Optional;
  * uses (robfig/cron v3), whose words its refusals carry; a library of another dialect would start
  * Jobs at other times than the API server has accepted.
  *
- * <p>A time that a change to summer time leaves out has no start; one that comes twice has two.
+ * <p>A time that a change to summer time leaves out has no start; one that comes twice has two,
+ * unless the schedule is for a fixed time. That exception is Debian cron's; robfig's has none.
  */
 public final class CronSchedule {
     /** Times that a zone leaves out every year would be looked for without end. */
@@ -61,7 +63,7 @@ public final class CronSchedule {
             case CronParser.Every(Duration pause) ->
                     Optional.of(after.truncatedTo(ChronoUnit.SECONDS).plus(pause));
             case CronParser.Fields(CronFields fields) ->
-                    next(fields, after.truncatedTo(ChronoUnit.MINUTES).plusSeconds(60));
+                    firstStart(fields, next(fields, after), start -> next(fields, start));
         };
     }
 
@@ -76,12 +78,30 @@ public final class CronSchedule {
                         : Optional.of(first.plus(pause.multipliedBy(pauses)));
             }
             case CronParser.Fields(CronFields fields) ->
-                    last(fields, until.truncatedTo(ChronoUnit.MINUTES)).filter(after::isBefore);
+                    firstStart(
+                                    fields,
+                                    last(fields, until),
+                                    start -> last(fields, start.minusSeconds(60)))
+                            .filter(after::isBefore);
         };
     }
 
+    /** The first of a series of matches that does not repeat a fixed time. */
+    private Optional<Instant> firstStart(
+            CronFields fields, Optional<Instant> match, Function<Instant, Optional<Instant>> step) {
+        while (fields.fixedTime() && match.filter(this::isRepeated).isPresent()) {
+            match = match.flatMap(step);
+        }
+        return match;
+    }
+
+    private boolean isRepeated(Instant time) {
+        return time.atZone(zone).withEarlierOffsetAtOverlap().toInstant().isBefore(time);
+    }
+
     /** Between two changes of its offset a zone's clock is an ordinary one. */
-    private Optional<Instant> next(CronFields fields, Instant first) {
+    private Optional<Instant> next(CronFields fields, Instant after) {
+        Instant first = after.truncatedTo(ChronoUnit.MINUTES).plusSeconds(60);
         Instant end = first.plus(SEARCHED);
         for (Instant from = first; from.isBefore(end); ) {
             ZoneOffset offset = zone.getRules().getOffset(from);
@@ -97,7 +117,8 @@ public final class CronSchedule {
         return Optional.empty();
     }
 
-    private Optional<Instant> last(CronFields fields, Instant last) {
+    private Optional<Instant> last(CronFields fields, Instant limit) {
+        Instant last = limit.truncatedTo(ChronoUnit.MINUTES);
         Instant end = last.minus(SEARCHED);
         for (Instant until = last; until.isAfter(end); ) {
             ZoneOffset offset = zone.getRules().getOffset(until);

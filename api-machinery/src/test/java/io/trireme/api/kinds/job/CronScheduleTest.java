@@ -102,9 +102,13 @@ class CronScheduleTest {
                 // In summer time 02:30 does not exist on the last Sunday of March.
                 "Europe/Berlin|30 2 * * *|2026-03-28T03:00:00+01:00|2026-03-30T02:30:00+02:00",
                 "Europe/Berlin|0 * * * *|2026-03-29T01:00:00+01:00|2026-03-29T03:00:00+02:00",
-                // 02:30 comes twice on the last Sunday of October.
+                // 02:30 comes twice on the last Sunday of October. Only a wildcard repeats it.
                 "Europe/Berlin|30 2 * * *|2026-10-25T01:00:00+02:00|2026-10-25T02:30:00+02:00",
-                "Europe/Berlin|30 2 * * *|2026-10-25T02:30:00+02:00|2026-10-25T02:30:00+01:00",
+                "Europe/Berlin|30 2 * * *|2026-10-25T02:30:00+02:00|2026-10-26T02:30:00+01:00",
+                "Europe/Berlin|0,30 1-3 * * *|2026-10-25T02:30:00+02:00|2026-10-25T03:00:00+01:00",
+                "America/Havana|@daily|2026-11-01T00:00:00-04:00|2026-11-02T00:00:00-05:00",
+                "Europe/Berlin|@hourly|2026-10-25T02:00:00+02:00|2026-10-25T02:00:00+01:00",
+                "Europe/Berlin|*/30 2 * * *|2026-10-25T02:30:00+02:00|2026-10-25T02:00:00+01:00",
                 "Europe/Berlin|30 2 * * *|2026-10-25T02:30:00+01:00|2026-10-26T02:30:00+01:00",
                 "Europe/Berlin|TZ=UTC 0 9 * * *|2026-01-01T09:00:00+01:00|2026-01-01T10:00:00+01:00",
                 "Asia/Kathmandu|0 0 * * *|2026-01-01T00:00:00+05:45|2026-01-02T00:00:00+05:45"
