@@ -79,6 +79,11 @@ final class DaemonSetState {
         return Collections.unmodifiableSortedMap(places);
     }
 
+    /** Whether a node exists and would get a pod of the present template. */
+    boolean mayStart(String node) {
+        return places.containsKey(node) && places.get(node).start();
+    }
+
     /** The pods on or for a node. */
     List<Pod> pods(String node) {
         return Collections.unmodifiableList(podsByNode.getOrDefault(node, List.of()));

@@ -7,13 +7,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * The next step of a rolling update, once every node has the pods it should. Without a surge old
  * pods are deleted, as many as may be unavailable, and their nodes then need new ones. With a surge
  * new pods are made beside old ones, which go when the new ones are available. An old pod that is
- * unavailable anyway costs nothing.
+ * unavailable is replaced at once, and counts against maxUnavailable but not against maxSurge.
  */
 final class DaemonUpdatePlan {
     private final DaemonSetState state;
@@ -22,6 +23,9 @@ final class DaemonUpdatePlan {
 
     /** Nodes whose update is under way. */
     private int busy;
+
+    /** Nodes whose oldest pod is available. */
+    private int serving;
 
     private final List<Outdated> available = new ArrayList<>();
     private final List<Outdated> unavailable = new ArrayList<>();
@@ -41,41 +45,50 @@ final class DaemonUpdatePlan {
         }
         var plan = new DaemonUpdatePlan(state, now);
         var nodes = new TreeSet<>(state.populated());
-        state.places().entrySet().stream()
-                .filter(entry -> entry.getValue().start())
-                .forEach(entry -> nodes.add(entry.getKey()));
+        state.places().keySet().stream().filter(state::mayStart).forEach(nodes::add);
         nodes.forEach(plan::look);
-        return plan.next();
+        return plan.surges ? plan.surge() : plan.replace();
     }
 
     private void look(String node) {
         List<Pod> staying =
                 state.pods(node).stream().filter(pod -> !PodStates.terminating(pod)).toList();
+        boolean serves = !staying.isEmpty() && state.available(staying.getFirst(), now);
+        serving += serves ? 1 : 0;
         if (staying.size() > 1) {
             busy++;
             return;
         }
         if (staying.isEmpty() || state.upToDate(staying.getFirst())) {
             // A surge counts nodes with two pods only.
-            boolean serves = !staying.isEmpty() && state.available(staying.getFirst(), now);
             busy += surges || serves ? 0 : 1;
             return;
         }
-        Pod old = staying.getFirst();
-        (state.available(old, now) ? available : unavailable).add(new Outdated(node, old));
+        (serves ? available : unavailable).add(new Outdated(node, staying.getFirst()));
     }
 
-    private DaemonSetPlan next() {
-        int limit = surges ? state.maxSurge() : state.maxUnavailable();
-        List<Outdated> next =
-                Stream.concat(
-                                unavailable.stream(),
-                                available.stream().limit(Math.max(0, limit - busy)))
-                        .toList();
-        return surges
-                ? new DaemonSetPlan(
-                        next.stream().map(Outdated::node).toList(), List.of(), List.of())
-                : new DaemonSetPlan(
-                        List.of(), next.stream().map(Outdated::pod).toList(), List.of());
+    private DaemonSetPlan replace() {
+        int allowed = state.maxUnavailable() - busy - unavailable.size();
+        return new DaemonSetPlan(
+                List.of(), next(_ -> true, allowed).map(Outdated::pod).toList(), List.of());
+    }
+
+    /**
+     * An old pod gets no successor on a node that the new template excludes. It goes when enough
+     * pods are available without it.
+     */
+    private DaemonSetPlan surge() {
+        Predicate<Outdated> succeeded = old -> state.mayStart(old.node());
+        return new DaemonSetPlan(
+                next(succeeded, state.maxSurge() - busy).map(Outdated::node).toList(),
+                next(succeeded.negate(), serving - state.desired()).map(Outdated::pod).toList(),
+                List.of());
+    }
+
+    /** All matching pods that are unavailable, and as many available ones as allowed. */
+    private Stream<Outdated> next(Predicate<Outdated> matches, int allowed) {
+        return Stream.concat(
+                unavailable.stream().filter(matches),
+                available.stream().filter(matches).limit(Math.max(0, allowed)));
     }
 }
