@@ -16,15 +16,19 @@ import io.trireme.controllers.service.SliceTemplate;
 import io.trireme.controllers.service.TriggerTime;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
- * The slices that say what an Endpoints object says: one for each set of ports and address family.
+ * The slices that say what an Endpoints object says: one for each address family and set of ports
+ * that lead to the same addresses.
  *
  * @param skipped addresses beyond what a slice may hold
  */
@@ -38,7 +42,19 @@ record MirrorPlan(SliceChanges changes, int skipped) {
     private static final String ELECTION = "control-plane.alpha.kubernetes.io/leader";
     private static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
-    private record Group(String family, List<EndpointPort> ports) {}
+    private record Group(String family, List<EndpointPort> ports) {
+        boolean admits(Group other) {
+            return family.equals(other.family) && Collections.disjoint(names(), other.names());
+        }
+
+        Group with(Group other) {
+            return new Group(family, Stream.concat(ports.stream(), other.ports.stream()).toList());
+        }
+
+        private List<String> names() {
+            return ports.stream().map(EndpointPort::getName).toList();
+        }
+    }
 
     /** Whether slices are to be made at all; if not, those that are there have to go. */
     static boolean isMirrored(Endpoints endpoints, Service service) {
@@ -51,15 +67,7 @@ record MirrorPlan(SliceChanges changes, int skipped) {
      * @param existing the slices that this controller made of the object before
      */
     static MirrorPlan of(Endpoints endpoints, List<EndpointSlice> existing) {
-        Map<Group, List<Endpoint>> groups = new LinkedHashMap<>();
-        for (EndpointSubset subset : orEmpty(endpoints.getSubsets())) {
-            List<EndpointPort> ports = ports(subset);
-            for (Endpoint endpoint : endpoints(subset)) {
-                boolean six = endpoint.getAddresses().getFirst().indexOf(':') >= 0;
-                var group = new Group(six ? Services.IPV6 : Services.IPV4, ports);
-                groups.computeIfAbsent(group, _ -> new ArrayList<>()).add(endpoint);
-            }
-        }
+        Map<Group, List<Endpoint>> groups = groups(endpoints);
         List<EndpointSlice> unused = new ArrayList<>(existing);
         List<SliceContent> wanted = new ArrayList<>();
         groups.forEach((group, members) -> wanted.add(content(group, members, unused)));
@@ -73,6 +81,50 @@ record MirrorPlan(SliceChanges changes, int skipped) {
                         ? changes
                         : changes.withoutNew(),
                 skipped);
+    }
+
+    /** Ports that lead to the same addresses share a slice, unless they have the same name. */
+    private static Map<Group, List<Endpoint>> groups(Endpoints endpoints) {
+        Map<Group, List<Endpoint>> groups = new LinkedHashMap<>();
+        byPort(endpoints)
+                .forEach((port, members) -> {
+                    Set<Endpoint> addresses = Set.copyOf(members.values());
+                    Optional<Group> alike =
+                            groups.keySet().stream()
+                                    .filter(group -> group.admits(port))
+                                    .filter(group ->
+                                            Set.copyOf(groups.get(group)).equals(addresses))
+                                    .findFirst();
+                    alike.ifPresent(groups::remove);
+                    groups.put(
+                            alike.map(group -> group.with(port)).orElse(port),
+                            List.copyOf(members.values()));
+                });
+        return groups;
+    }
+
+    /** The addresses of each single port. One that is listed twice is ready only if both say so. */
+    private static Map<Group, Map<String, Endpoint>> byPort(Endpoints endpoints) {
+        Map<Group, Map<String, Endpoint>> byPort = new LinkedHashMap<>();
+        for (EndpointSubset subset : orEmpty(endpoints.getSubsets())) {
+            List<List<EndpointPort>> ports = ports(subset).stream().map(List::of).toList();
+            for (Endpoint endpoint : endpoints(subset)) {
+                String ip = endpoint.getAddresses().getFirst();
+                String family = ip.contains(":") ? Services.IPV6 : Services.IPV4;
+                String key =
+                        ip
+                                + " "
+                                + (endpoint.getTargetRef() == null
+                                        ? ""
+                                        : endpoint.getTargetRef().getUid());
+                for (List<EndpointPort> port :
+                        ports.isEmpty() ? List.of(List.<EndpointPort>of()) : ports) {
+                    byPort.computeIfAbsent(new Group(family, port), _ -> new LinkedHashMap<>())
+                            .merge(key, endpoint, (a, b) -> a.getConditions().getReady() ? b : a);
+                }
+            }
+        }
+        return byPort;
     }
 
     /** Takes the slice that had these ports, if there is one. */

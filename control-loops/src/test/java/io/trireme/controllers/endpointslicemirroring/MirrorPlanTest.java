@@ -113,9 +113,10 @@ class MirrorPlanTest {
     }
 
     private static EndpointSubset subset(Words words) {
+        int port = Integer.parseInt(words.first());
         var subset =
                 new EndpointSubsetBuilder()
-                        .addNewPort(null, "http", Integer.valueOf(words.first()), "TCP");
+                        .addNewPort(null, port == 53 ? "dns" : "http", port, "TCP");
         for (String ip : words.all().subList(1, words.all().size())) {
             if (ip.startsWith("!")) {
                 subset.addToNotReadyAddresses(address(ip.substring(1)));
