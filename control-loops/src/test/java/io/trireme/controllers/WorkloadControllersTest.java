@@ -10,9 +10,11 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
+import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.client.ApiCall;
@@ -156,6 +158,40 @@ class WorkloadControllersTest {
                                 .allMatch(
                                         pod -> pod.getMetadata().getOwnerReferences().size() == 1));
             });
+        }
+    }
+
+    @Test
+    void adoptionReplacesAnEarlierReferenceToTheSameOwner() {
+        cluster.server.add(namespace("shop"));
+        var owner = cluster.server.add(deployment("web", 0, "img:1"));
+        String uid = owner.getMetadata().getUid();
+        cluster.server.add(
+                new ReplicaSetBuilder()
+                        .withNewMetadata()
+                        .withName("stray")
+                        .withNamespace("shop")
+                        .withLabels(owner.getSpec().getSelector().getMatchLabels())
+                        .withOwnerReferences(
+                                new OwnerReference(
+                                        "apps/v1", false, false, "Deployment", "web", uid))
+                        .endMetadata()
+                        .withNewSpec()
+                        .withReplicas(0)
+                        .withSelector(owner.getSpec().getSelector())
+                        .withTemplate(owner.getSpec().getTemplate())
+                        .endSpec()
+                        .build());
+        try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
+            eventually(() ->
+                    assertEquals(
+                            List.of(
+                                    new OwnerReference(
+                                            "apps/v1", true, true, "Deployment", "web", uid)),
+                            cluster.find(ReplicaSet.class, "stray")
+                                    .orElseThrow()
+                                    .getMetadata()
+                                    .getOwnerReferences()));
         }
     }
 

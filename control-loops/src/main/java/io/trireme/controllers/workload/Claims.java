@@ -35,22 +35,26 @@ public final class Claims<O extends HasMetadata, T extends HasMetadata> {
     public List<T> claim(O owner, OwnerReference reference, ClaimPlan<T> plan)
             throws InterruptedException {
         for (T released : plan.release()) {
-            List<OwnerReference> kept =
-                    Owners.references(released.getMetadata()).stream()
-                            .filter(other -> !other.getUid().equals(reference.getUid()))
-                            .toList();
-            Optional<T> _ = MetadataLists.set(dependents, released, OWNERS, kept);
+            Optional<T> _ =
+                    MetadataLists.set(dependents, released, OWNERS, others(released, reference));
         }
         List<T> owned = new ArrayList<>(plan.owned());
         if (plan.adopt().isEmpty() || !alive(owner)) {
             return owned;
         }
         for (T orphan : plan.adopt()) {
-            List<OwnerReference> more = new ArrayList<>(Owners.references(orphan.getMetadata()));
+            List<OwnerReference> more = new ArrayList<>(others(orphan, reference));
             more.add(reference);
             MetadataLists.set(dependents, orphan, OWNERS, more).ifPresent(owned::add);
         }
         return owned;
+    }
+
+    /** The references to other owners. An orphan may name this one, though not as controller. */
+    private List<OwnerReference> others(T dependent, OwnerReference reference) {
+        return Owners.references(dependent.getMetadata()).stream()
+                .filter(other -> !other.getUid().equals(reference.getUid()))
+                .toList();
     }
 
     private boolean alive(O owner) throws InterruptedException {
