@@ -89,7 +89,8 @@ class DisruptionControllerTest {
     }
 
     @Test
-    void podsOfACustomOwnerAreExpectedByItsScale() {
+    void podsOfACustomOwnerAreExpectedByItsScaleAsSoonAsItsKindIsDefined() {
+        cluster.unserved.add("example.com");
         var type =
                 new ResourceType<>(
                         GenericKubernetesResource.class, "example.com", "v1", "widgets", true);
@@ -115,6 +116,15 @@ class DisruptionControllerTest {
                         .build());
         cluster.server.add(budget("pdb", "gear", null, new IntOrString(4)));
         try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
+            eventually(() ->
+                    assertEquals(
+                            "SyncFailed", status("pdb").getConditions().getFirst().getReason()));
+
+            cluster.unserved.clear();
+            var definition = new GenericKubernetesResource();
+            definition.setMetadata(new ObjectMetaBuilder().withName("widgets.example.com").build());
+            cluster.server.add(FakeCluster.DEFINITIONS, definition);
+
             eventually(() -> assertStatus("pdb", 5, 1, 1, 0));
         }
     }

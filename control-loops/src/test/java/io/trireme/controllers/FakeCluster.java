@@ -73,6 +73,14 @@ final class FakeCluster implements AutoCloseable {
     static final String NODE = "n1";
     static final String EXIT_CODE = "test/exit-code";
 
+    static final ResourceType<GenericKubernetesResource> DEFINITIONS =
+            new ResourceType<>(
+                    GenericKubernetesResource.class,
+                    "apiextensions.k8s.io",
+                    "v1",
+                    "customresourcedefinitions",
+                    false);
+
     /** What discovery shows, and so what is collected as garbage. */
     private static final List<Kind> KINDS =
             Stream.concat(
@@ -96,14 +104,8 @@ final class FakeCluster implements AutoCloseable {
                                             EndpointSlice.class)
                                     .map(Kind::of),
                             Stream.of(
-                                    new Kind(
-                                            new ResourceType<>(
-                                                    GenericKubernetesResource.class,
-                                                    "example.com",
-                                                    "v1",
-                                                    "widgets",
-                                                    true),
-                                            "Widget")))
+                                    new Kind(Shop.WIDGETS, "Widget"),
+                                    new Kind(DEFINITIONS, "CustomResourceDefinition")))
                     .toList();
 
     private record Kind(ResourceType<?> type, String name) {

@@ -36,7 +36,7 @@ import java.util.Optional;
 
 /** What tests ask of the namespace {@code shop} of a cluster, and do to it. */
 record Shop(FakeCluster cluster) {
-    private static final ResourceType<GenericKubernetesResource> WIDGETS =
+    static final ResourceType<GenericKubernetesResource> WIDGETS =
             new ResourceType<>(
                     GenericKubernetesResource.class, "example.com", "v1", "widgets", true);
 

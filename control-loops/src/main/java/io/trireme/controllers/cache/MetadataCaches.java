@@ -12,6 +12,7 @@ import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.InformerOptions;
 import io.trireme.client.informer.SharedInformers;
 import io.trireme.common.loop.BackgroundLoop;
+import io.trireme.common.loop.Wakeup;
 import io.trireme.controllers.discovery.ApiCatalog;
 import io.trireme.controllers.discovery.ServedResource;
 
@@ -34,9 +35,9 @@ import java.util.random.RandomGenerator;
 
 /**
  * The metadata of all objects that can be deleted, by uid and by owner, for all controllers that
- * look at any kind. What others hold whole is read there. A thread of its own looks every half
- * minute which resources the server has, starts a cache for each new one and drops those that are
- * gone.
+ * look at any kind. What others hold whole is read there. A thread of its own looks which resources
+ * the server has, starts a cache for each new one and drops those that are gone. It looks a second
+ * after a CRD or an APIService has changed, and every half minute.
  */
 public final class MetadataCaches implements AutoCloseable {
     /** A cached object and where it lives. */
@@ -72,6 +73,10 @@ public final class MetadataCaches implements AutoCloseable {
     /** As long as Kubernetes waits for kinds that cannot be read (kubernetes#125796). */
     public static final Duration SYNC_LIMIT = Duration.ofSeconds(30);
 
+    /** The groups whose objects add resources. */
+    private static final Set<String> DEFINITIONS =
+            Set.of("apiextensions.k8s.io", "apiregistration.k8s.io");
+
     private static final String UID = "uid";
     private static final String OWNER = "owner";
 
@@ -82,6 +87,7 @@ public final class MetadataCaches implements AutoCloseable {
     private final LongSupplier nanoTime;
     private final FirstReads firstReads = new FirstReads();
     private final List<Handlers> handlers = new CopyOnWriteArrayList<>();
+    private final Wakeup definitionChanged = new Wakeup();
     private final BackgroundLoop thread;
     private volatile View view = new View(Optional.empty(), new TreeMap<>(ServedResource.ORDER));
 
@@ -158,7 +164,7 @@ public final class MetadataCaches implements AutoCloseable {
         return view.catalog();
     }
 
-    /** Asks the server what it has now; the caches follow within half a minute. */
+    /** Asks the server what it has now; the caches may not have followed yet. */
     public ApiCatalog readCatalog() throws InterruptedException {
         return ApiCatalog.read(client);
     }
@@ -201,16 +207,16 @@ public final class MetadataCaches implements AutoCloseable {
 
     private void run() throws InterruptedException {
         while (true) {
-            Duration pause = RETRY_PERIOD;
             try {
                 update(ApiCatalog.read(client));
-                pause = LOOK_PERIOD;
+                definitionChanged.await(LOOK_PERIOD.minus(RETRY_PERIOD));
             } catch (RuntimeException e) {
                 log.atWarn()
                         .addKeyValue("reason", e.toString())
                         .log("API discovery failed; will retry");
             }
-            Thread.sleep(pause);
+            // Discovery follows a definition with a short delay, and definitions come in bursts.
+            Thread.sleep(RETRY_PERIOD);
         }
     }
 
@@ -267,6 +273,9 @@ public final class MetadataCaches implements AutoCloseable {
                         () -> own.orElseThrow().informer(resource.type(), InformerOptions.ALL));
         informer.addIndex(UID, object -> List.of(object.getMetadata().getUid()));
         informer.addIndex(OWNER, MetadataCaches::owners);
+        if (DEFINITIONS.contains(resource.group())) {
+            informer.addHandler(EventHandler.onChange(_ -> definitionChanged.signal()));
+        }
         return new Cache(informer, own, nanoTime.getAsLong());
     }
 

@@ -2,6 +2,7 @@ package io.trireme.controllers.disruption;
 
 import com.codahale.metrics.MetricRegistry;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.ReplicationController;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -41,7 +42,7 @@ public final class DisruptionLoop {
 
     private static final String COMPONENT = "controllermanager";
 
-    /** No event tells when an owner that cannot be counted can be. */
+    /** No event tells when an aggregated server that holds an owner responds again. */
     private static final Duration UNKNOWN_CHECK = Duration.ofMinutes(1);
 
     /** What there is to look at. */
@@ -116,6 +117,15 @@ public final class DisruptionLoop {
                 .addHandler(
                         Handlers.each(budget -> queue.add(new Key.Budget(ObjectKey.of(budget)))));
         parts.pods().addHandler(Handlers.bothStates(pod -> wake(parts, queue, pod)));
+        metadata.addHandlers(resource ->
+                Handlers.of(
+                        owner -> {
+                            if (resource.scalable()) {
+                                wakeUncounted(budgets, queue, owner);
+                            }
+                        },
+                        (_, _) -> {},
+                        _ -> {}));
         return QueueLoop.of(
                 NAME,
                 COMPONENT,
@@ -130,6 +140,15 @@ public final class DisruptionLoop {
         if (guards.size() > 1 || StaleCondition.since(pod).isPresent()) {
             queue.add(new Key.Disrupted(ObjectKey.of(pod)));
         }
+    }
+
+    /** An owner that appears, perhaps of a new kind, may be the one that a budget has missed. */
+    private static void wakeUncounted(
+            Informer<PodDisruptionBudget> budgets, WorkQueue<Key> queue, HasMetadata owner) {
+        Optional.ofNullable(owner.getMetadata().getNamespace()).stream()
+                .flatMap(namespace -> budgets.listNamespace(namespace).stream())
+                .filter(BudgetPlan::needsScale)
+                .forEach(budget -> queue.add(new Key.Budget(ObjectKey.of(budget))));
     }
 
     private Optional<Duration> reconcile(Key key) throws InterruptedException {

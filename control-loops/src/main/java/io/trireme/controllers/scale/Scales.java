@@ -25,7 +25,7 @@ public final class Scales {
         this.client = requireNonNull(client, "client");
     }
 
-    /** The resource of a kind, in whatever version it is served; a new one is known after 30 s. */
+    /** The resource of a kind, in whatever version it is served. */
     public Optional<ServedResource> resource(String apiVersion, String kind) {
         return resources.resource(apiVersion, kind);
     }
