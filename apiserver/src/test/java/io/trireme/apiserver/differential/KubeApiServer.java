@@ -21,8 +21,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
+import javax.net.ssl.SSLContext;
+
 /** A kube-apiserver process with default admission plugins, over one etcd, on loopback. */
-final class KubeApiServer implements Server, AutoCloseable {
+public final class KubeApiServer implements Server, AutoCloseable {
+    /** The administrator's bearer token. */
+    public static final String TOKEN = "admin";
+
     private static final Duration START_LIMIT = Duration.ofMinutes(5);
 
     private final TestPki pki = new TestPki("CN=test-ca");
@@ -38,15 +43,16 @@ final class KubeApiServer implements Server, AutoCloseable {
     /**
      * @param directory for data, keys and logs
      */
-    KubeApiServer(Path directory) {
+    public KubeApiServer(Path directory) {
         this.directory = directory;
     }
 
     /** Starts etcd from the PATH and the given kube-apiserver, and waits until they are ready. */
-    void start(Path program) throws IOException, InterruptedException {
+    public void start(Path program, String... flags) throws IOException, InterruptedException {
         var ports = new FreePorts(RandomGenerator.getDefault());
         String etcd = "http://127.0.0.1:" + ports.next();
         run(
+                List.of(),
                 "etcd",
                 "--unsafe-no-fsync",
                 "--data-dir=" + directory.resolve("etcd"),
@@ -57,8 +63,10 @@ final class KubeApiServer implements Server, AutoCloseable {
         address = "https://127.0.0.1:" + port;
         var tls = pki.writeServerFiles(directory);
         var tokens =
-                Files.writeString(directory.resolve("tokens.csv"), "admin,admin,,system:masters\n");
+                Files.writeString(
+                        directory.resolve("tokens.csv"), TOKEN + ",admin,,system:masters\n");
         run(
+                List.of(flags),
                 program.toString(),
                 "--bind-address=127.0.0.1",
                 "--advertise-address=127.0.0.1",
@@ -83,6 +91,35 @@ final class KubeApiServer implements Server, AutoCloseable {
                 .until(() -> send(to("/readyz")).status() == 200);
     }
 
+    /** Starts a kube-controller-manager that acts as the administrator and listens on no port. */
+    public void startControllerManager(Path program, String... flags) throws IOException {
+        String kubeconfig =
+                """
+                apiVersion: v1
+                kind: Config
+                clusters: [{name: test, cluster: {server: "%s", certificate-authority-data: %s}}]
+                users: [{name: test, user: {token: %s}}]
+                contexts: [{name: test, context: {cluster: test, user: test}}]
+                current-context: test
+                """
+                        .formatted(address, pki.caBundle(), TOKEN);
+        run(
+                List.of(flags),
+                program.toString(),
+                "--kubeconfig=" + Files.writeString(directory.resolve("kubeconfig"), kubeconfig),
+                "--secure-port=0",
+                "--leader-elect=false",
+                "--flex-volume-plugin-dir=" + directory.resolve("flex-volumes"));
+    }
+
+    public URI address() {
+        return URI.create(address);
+    }
+
+    public SSLContext clientTls() {
+        return pki.clientTls();
+    }
+
     /** The minor version, such as 36. */
     int minorVersion() throws IOException, InterruptedException {
         return Integer.parseInt(
@@ -92,14 +129,14 @@ final class KubeApiServer implements Server, AutoCloseable {
                         .split("\\.", -1)[1]);
     }
 
-    private void run(String... command) throws IOException {
+    private void run(List<String> flags, String... command) throws IOException {
         var log = directory.resolve(Path.of(command[0]).getFileName() + ".log").toFile();
         try {
-            processes.add(
-                    new ProcessBuilder(command)
-                            .redirectErrorStream(true)
-                            .redirectOutput(log)
-                            .start());
+            var builder = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log);
+            builder.command().addAll(flags);
+            // Fewer garbage collections save much of these programs' CPU time.
+            builder.environment().put("GOGC", "400");
+            processes.add(builder.start());
         } catch (IOException e) {
             throw new IOException(
                     "install etcd and kube-apiserver, such as conda-forge's etcd and kubernetes-server",
@@ -127,7 +164,7 @@ final class KubeApiServer implements Server, AutoCloseable {
 
     private HttpRequest.Builder to(String target) {
         return HttpRequest.newBuilder(URI.create(address + target))
-                .header("Authorization", "Bearer admin");
+                .header("Authorization", "Bearer " + TOKEN);
     }
 
     private Response send(HttpRequest.Builder request) throws IOException, InterruptedException {
