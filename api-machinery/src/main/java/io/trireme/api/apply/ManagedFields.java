@@ -18,7 +18,7 @@ public final class ManagedFields {
     /**
      * Gives the manager what the write added or changed, and takes from all what it changed or
      * removed. An object whose owners are not tracked stays so; an update may replace the owners,
-     * or stop tracking with {@code managedFields: [{}]}.
+     * or stop tracking with {@code managedFields: []} or {@code [{}]}.
      *
      * @param before empty for a create
      * @param after as it was sent, defaults applied
@@ -102,6 +102,9 @@ public final class ManagedFields {
     }
 
     private static boolean isReset(JsonNode managedFields) {
+        if (managedFields.isEmpty()) {
+            return managedFields.isArray();
+        }
         return managedFields.size() == 1
                 && managedFields.get(0).isObject()
                 && managedFields.get(0).isEmpty();

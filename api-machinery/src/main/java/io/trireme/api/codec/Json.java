@@ -82,6 +82,16 @@ public final class Json {
         return read(body, Json::readTree);
     }
 
+    /** A client's JSON with U+FFFD in place of bytes that are not UTF-8, as Kubernetes reads it. */
+    public static byte[] asUtf8(byte[] body) {
+        for (byte one : body) {
+            if (one < 0) {
+                return new String(body, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8);
+            }
+        }
+        return body;
+    }
+
     /** As {@link #parse}, for a list, a table or a review that may hold the deepest object. */
     public static JsonNode parseWrapped(byte[] body) {
         return read(WRAPPED_FACTORY, body, Json::readTree).value();

@@ -76,7 +76,9 @@ public final class ObjectDecoder {
      */
     public static Decoded decode(
             byte[] body, BodyFormat format, Schema schema, List<GroupVersionKind> accepted) {
-        ObjectDecoder decoder = new ObjectDecoder(body, schema, accepted);
+        ObjectDecoder decoder =
+                new ObjectDecoder(
+                        format == BodyFormat.JSON ? Json.asUtf8(body) : body, schema, accepted);
         return switch (format) {
             case JSON -> decoder.decodeJson();
             case YAML -> decoder.decodeYaml();
@@ -268,7 +270,7 @@ public final class ObjectDecoder {
         ObjectNode object = NODES.objectNode();
         object.put("kind", found.kind());
         object.put("apiVersion", found.groupVersion().toString());
-        object.setAll(fields);
+        object.setAll(fields.without(List.of("kind", "apiVersion")));
         return object;
     }
 

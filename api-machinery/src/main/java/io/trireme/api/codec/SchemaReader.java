@@ -137,7 +137,11 @@ final class SchemaReader {
         parser.skipChildren();
     }
 
-    private static boolean isLeftOut(Schema struct, String name, Schema field, JsonNode value) {
+    private boolean isLeftOut(Schema struct, String name, Schema field, JsonNode value) {
+        // An empty list of managers clears them, whereas an absent one keeps them.
+        if (name.equals("managedFields") && position.path().equals("metadata")) {
+            return false;
+        }
         return isEmptyOptional(struct, name, field, value)
                 || ShownFields.dropsZero(struct.definitionName().orElse(""), name, value);
     }

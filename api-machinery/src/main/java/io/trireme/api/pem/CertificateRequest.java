@@ -49,9 +49,16 @@ public final class CertificateRequest {
                     ED25519,
                     "Ed25519");
 
-    /** RFC 8017, RFC 5758, RFC 8410. What uses SHA-1 is left out: nobody trusts it any more. */
+    /**
+     * RFC 8017, RFC 5758, RFC 8410. SHA-1 is accepted, as in Go: the signature only proves that the
+     * requester holds the key, and the certificate gets the signer's own algorithm.
+     */
     private static final Map<ASN1ObjectIdentifier, String> SIGNATURE_ALGORITHMS =
             Map.of(
+                    PKCSObjectIdentifiers.sha1WithRSAEncryption,
+                    "SHA1withRSA",
+                    X9ObjectIdentifiers.ecdsa_with_SHA1,
+                    "SHA1withECDSA",
                     PKCSObjectIdentifiers.sha256WithRSAEncryption,
                     "SHA256withRSA",
                     PKCSObjectIdentifiers.sha384WithRSAEncryption,

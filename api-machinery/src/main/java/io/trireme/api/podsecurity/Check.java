@@ -41,6 +41,7 @@ record Check(
                     baseline("sysctls", 0, pod -> HostRules.sysctls(pod, 0)),
                     baseline("sysctls", 27, pod -> HostRules.sysctls(pod, 27)),
                     baseline("sysctls", 29, pod -> HostRules.sysctls(pod, 29)),
+                    baseline("sysctls", 32, pod -> HostRules.sysctls(pod, 32)),
                     baseline("windowsHostProcess", 0, HostRules::windowsProcesses),
                     restricted("allowPrivilegeEscalation", 8, PrivilegeRules::escalation),
                     restricted(

@@ -31,6 +31,8 @@ final class HostRules {
                     "net.ipv4.tcp_keepalive_intvl",
                     "net.ipv4.tcp_keepalive_probes");
 
+    private static final Set<String> SYSCTLS_SINCE_32 =
+            Set.of("net.ipv4.tcp_rmem", "net.ipv4.tcp_wmem");
     private static final Set<String> VOLUMES =
             Set.of(
                     "configMap",
@@ -162,6 +164,7 @@ final class HostRules {
                         .filter(name -> !SYSCTLS.contains(name))
                         .filter(name -> minor < 27 || !SYSCTLS_SINCE_27.contains(name))
                         .filter(name -> minor < 29 || !SYSCTLS_SINCE_29.contains(name))
+                        .filter(name -> minor < 32 || !SYSCTLS_SINCE_32.contains(name))
                         .toList();
         return violation(forbidden, "forbidden sysctls", String.join(", ", forbidden));
     }

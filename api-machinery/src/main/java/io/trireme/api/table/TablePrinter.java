@@ -1,16 +1,20 @@
 package io.trireme.api.table;
 
+import io.trireme.api.GroupVersionKind;
 import io.trireme.api.kinds.Fields;
 import io.trireme.api.kinds.workload.AutoscalingForms;
 import io.trireme.api.resource.ResourceDefinition;
 import io.trireme.api.resource.ResourceDefinition.PrinterColumn;
+import io.trireme.api.schema.SchemaCatalog;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Columns and rows of the {@code Table} form of lists. A row has as many cells as there are
@@ -25,7 +29,33 @@ public final class TablePrinter {
                     NAME,
                     PrinterColumn.ofMetadata("Created At", "date", "", "", "creationTimestamp"));
 
+    /** Describes the subresource {@code scale} as far as its Table needs it. */
+    public static final ResourceDefinition SCALE =
+            new ResourceDefinition(
+                    new GroupVersionKind("autoscaling", "v1", "Scale"),
+                    "scales",
+                    "scale",
+                    "ScaleList",
+                    true,
+                    false,
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    Collections.emptySortedMap(),
+                    SchemaCatalog.builtIn().require("io.k8s.api.autoscaling.v1.Scale"),
+                    List.of(
+                            NAME,
+                            replicas("Desired", "The number of desired replicas."),
+                            replicas("Available", "The number of observed replicas."),
+                            PrinterColumn.ofMetadata("Age", "string", "", "", "creationTimestamp")),
+                    Collections.emptySortedMap(),
+                    Optional.empty());
+
     private TablePrinter() {}
+
+    private static PrinterColumn replicas(String name, String description) {
+        return new PrinterColumn(name, "integer", "", description, 0, "", "");
+    }
 
     /** The columns of a resource; name and creation time where it declares none. */
     public static List<PrinterColumn> columns(ResourceDefinition definition) {
@@ -99,6 +129,8 @@ public final class TablePrinter {
                 cells.addAll(v2);
             }
             case "autoscaling/v2/HorizontalPodAutoscaler" -> AutoscalerRow.cells(cells);
+            case "autoscaling/v1/Scale" ->
+                    cells.name().numberAt("spec", "replicas").numberAt("status", "replicas").age();
             case "batch/v1/CronJob" -> WorkloadRow.cronJob(cells);
             case "batch/v1/Job" -> WorkloadRow.job(cells);
             case "certificates.k8s.io/v1/CertificateSigningRequest" -> CertificateRow.cells(cells);

@@ -29,10 +29,11 @@ class ObjectDecoderTest {
             SchemaCatalog.builtIn().require("io.k8s.api.core.v1.ConfigMap");
 
     @Test
-    void bytesThatAreNotUtf8AreRejected() {
+    void bytesThatAreNotUtf8AreReplacedInJsonAndRejectedInYaml() {
         byte[] body = HexFormat.of().parseHex("7b226461746122" + "3a7b226b223a22fffe227d7d");
 
-        assertTrue(refusal(body, BodyFormat.JSON).contains("Invalid UTF-8"));
+        var decoded = ObjectDecoder.decode(body, BodyFormat.JSON, CONFIG_MAP).object();
+        assertEquals("\ufffd\ufffd", decoded.at("/data/k").asString());
         assertTrue(refusal(body, BodyFormat.YAML).contains("not valid UTF-8"));
     }
 

@@ -45,7 +45,7 @@ class CertificateRequestTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"ec,''", "kubelet,'DNS,IP'", "names,'EMAIL,DNS,URI,IP'"})
+    @CsvSource({"ec,''", "sha1,''", "kubelet,'DNS,IP'", "names,'EMAIL,DNS,URI,IP'"})
     void kindsOfAlternativeNamesAreRead(String name, String kinds) throws IOException {
         var request = CertificateRequest.parse(file(name));
         request.requireSignature();
@@ -60,14 +60,6 @@ class CertificateRequestTest {
     void lastCommonNameCounts() throws IOException {
         assertEquals("system:node:n1", CertificateRequest.parse(file("kubelet")).commonName());
         assertEquals("second", CertificateRequest.parse(file("names")).commonName());
-    }
-
-    @Test
-    void signatureOverSha1IsNotTrusted() throws IOException {
-        var request = CertificateRequest.parse(file("sha1"));
-        var refusal = assertThrows(IllegalArgumentException.class, request::requireSignature);
-        assertEquals(
-                "x509: cannot verify signature: algorithm unimplemented", refusal.getMessage());
     }
 
     @Test

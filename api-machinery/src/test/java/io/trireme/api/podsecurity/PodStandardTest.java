@@ -60,6 +60,8 @@ final class PodStandardTest {
                     baseline:latest   | "volumes":[{"name":"v","hostPath":{}},{"name":"w","hostPath":{}}] | hostPath volumes (volumes "v", "w")
                     baseline:latest   | "securityContext":{"sysctls":[{"name":"net.ipv4.tcp_fin_timeout"}]} | ''
                     baseline:v1.28    | "securityContext":{"sysctls":[{"name":"net.ipv4.tcp_fin_timeout"}]} | forbidden sysctls (net.ipv4.tcp_fin_timeout)
+                    baseline:v1.32    | "securityContext":{"sysctls":[{"name":"net.ipv4.tcp_rmem"},{"name":"net.ipv4.tcp_wmem"}]} | ''
+                    baseline:v1.31    | "securityContext":{"sysctls":[{"name":"net.ipv4.tcp_rmem"}]} | forbidden sysctls (net.ipv4.tcp_rmem)
                     baseline:latest   | "securityContext":{"seLinuxOptions":{"user":"u","role":"r"}} | seLinuxOptions (pod set forbidden securityContext.seLinuxOptions: user may not be set; role may not be set)
                     baseline:v1.30    | "securityContext":{"seLinuxOptions":{"type":"container_engine_t"}} | seLinuxOptions (pod set forbidden securityContext.seLinuxOptions: type "container_engine_t")
                     baseline:latest   | "securityContext":{"seLinuxOptions":{"type":"container_engine_t"}} | ''

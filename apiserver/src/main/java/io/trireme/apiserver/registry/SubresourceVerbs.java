@@ -6,6 +6,7 @@ import io.trireme.api.kinds.catalog.BuiltInKinds;
 import io.trireme.api.resource.ResourceDefinition;
 import io.trireme.api.schema.SchemaCatalog;
 import io.trireme.api.status.StatusObject;
+import io.trireme.api.table.TablePrinter;
 import io.trireme.apiserver.AcceptHeader;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
@@ -19,7 +20,9 @@ import io.trireme.apiserver.registry.object.Clock;
 import io.trireme.apiserver.registry.object.Failures;
 import io.trireme.apiserver.registry.object.ObjectMeta;
 import io.trireme.apiserver.registry.object.Resource;
+import io.trireme.apiserver.registry.object.StoredObject;
 import io.trireme.apiserver.registry.object.Warnings;
+import io.trireme.apiserver.registry.read.Renderer;
 import io.trireme.apiserver.registry.read.Replies;
 import io.trireme.apiserver.registry.read.ReplyForm;
 import io.trireme.apiserver.registry.write.BodyDecoder;
@@ -146,13 +149,9 @@ final class SubresourceVerbs {
             throws InterruptedException {
         if (info.verb().equals("get")) {
             var live =
-                    verbs.read(resource, info, request.query().text("resourceVersion"))
+                    verbs.read(resource, info, request.query())
                             .orElseThrow(() -> Failures.notFound(resource.name(), info.name()));
-            return replies.tree(
-                    200,
-                    form,
-                    scaleOf(resource, resource.view().served(live.tree())),
-                    new Warnings());
+            return scaleReply(resource, form, live, new Warnings());
         }
         boolean patch = info.verb().equals("patch");
         var type =
@@ -176,8 +175,14 @@ final class SubresourceVerbs {
                             return new Updating.Changed(scaled(resource, live, scale), false);
                         };
         var updated = updating.update(context, Updating.Kind.MAIN, change);
-        var object = resource.view().served(updated.object().tree());
-        return replies.tree(200, form, scaleOf(resource, object), context.warnings());
+        return scaleReply(resource, form, updated.object(), context.warnings());
+    }
+
+    private ApiReply scaleReply(
+            Resource resource, ReplyForm form, StoredObject object, Warnings warnings) {
+        var scale = scaleOf(resource, resource.view().served(object.tree()));
+        var renderer = new Renderer(resource.withDefinition(TablePrinter.SCALE), clock);
+        return replies.tree(200, form, renderer.tree(form, scale, true), warnings);
     }
 
     private void admitScale(WriteContext context, ObjectNode scale, ObjectNode live)
@@ -217,6 +222,7 @@ final class SubresourceVerbs {
     private Updating.Changed appliedScale(ApiRequest request, WriteContext context, ObjectNode live)
             throws InterruptedException {
         var scale = patching.applyConfig(request.body(), Subresources.SCALE, context);
+        Fields.putIfAbsent(Fields.child(scale, "metadata"), "name", context.name());
         Preconditions.requireIdentity(context, scale);
         var resource = context.resource();
         // Admission sees a whole Scale; only its spec is applied.

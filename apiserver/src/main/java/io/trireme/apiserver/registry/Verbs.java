@@ -8,8 +8,10 @@ import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.AuditAnnotations;
 import io.trireme.apiserver.BodyFormats;
+import io.trireme.apiserver.QueryParameters;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
+import io.trireme.apiserver.registry.admission.PodPriority;
 import io.trireme.apiserver.registry.object.Failures;
 import io.trireme.apiserver.registry.object.Fence;
 import io.trireme.apiserver.registry.object.ObjectMeta;
@@ -162,14 +164,19 @@ final class Verbs {
     ApiReply get(Resource resource, ApiRequest request, RequestInfo info, ReplyForm form)
             throws InterruptedException {
         var object =
-                read(resource, info, request.query().text("resourceVersion"))
+                read(resource, info, request.query())
                         .orElseThrow(() -> Failures.notFound(resource.name(), info.name()));
         Undecryptable.reject(object.json());
         return replies.found(resource, form, resource.key(info.namespace(), info.name()), object);
     }
 
-    Optional<StoredObject> read(Resource resource, RequestInfo info, String version)
+    Optional<StoredObject> read(Resource resource, RequestInfo info, QueryParameters query)
             throws InterruptedException {
+        if (query.flag("export")) {
+            throw Failures.badRequest(
+                    "the export parameter, deprecated since v1.14, is no longer supported");
+        }
+        String version = query.text("resourceVersion");
         String path = resource.path(info.namespace(), info.name());
         if (version.isEmpty()) {
             return storage.read(resource.key(info.namespace(), info.name()))
@@ -304,12 +311,6 @@ final class Verbs {
             throws InterruptedException {
         var resource = context.resource();
         var config = patching.applyConfig(request.body(), resource.definition().kind(), context);
-        var name = config.path("metadata").path("name");
-        // Of a name that is no text (y is a boolean in YAML) the schema's check tells more.
-        if (!name.isBoolean() && !name.isNumber()) {
-            // On a copy: the namespace of the path is not part of what the client applied.
-            Preconditions.requireIdentity(context, config.deepCopy());
-        }
         for (int attempt = 1; ; attempt++) {
             var updated =
                     updating.find(
@@ -338,6 +339,7 @@ final class Verbs {
                                 + ", and no existing object was found");
             }
             var object = patching.applied(Optional.empty(), config, context);
+            Preconditions.requireIdentity(context, object);
             resource.rules().applyDefaults(object);
             // As in Kubernetes: which version an object had that is not there does not matter.
             ObjectMeta.of(object).remove("resourceVersion");
@@ -373,8 +375,11 @@ final class Verbs {
             return replies.tree(
                     200, form, Replies.deleted(resource, deleted.object()), context.warnings());
         }
+        // Other pending deletes get 200, which older clients expect.
+        boolean accepted = !deleted.gone() && options.orphanDependents().equals(Optional.of(false));
         try {
-            return replies.object(200, resource, form, deleted.object(), context.warnings());
+            return replies.object(
+                    accepted ? 202 : 200, resource, form, deleted.object(), context.warnings());
         } catch (ApiStatusException e) {
             return doneButNotConverted(e, context, form);
         }
@@ -415,9 +420,15 @@ final class Verbs {
             throws InterruptedException {
         var options = DeleteOptions.of(request);
         var context = deleteContext(resource, request, info, user, options);
-        var page =
+        var listed =
                 listing.list(
                         resource, inPages(ListOptions.of(request.query(), info, resource, false)));
+        var page =
+                listed.with(
+                        listed.objects().stream()
+                                .filter(one ->
+                                        !PodPriority.isSystemClass(resource.name(), one.path()))
+                                .toList());
         new CollectionDeletion(deletion).delete(context, options, page.objects());
         var shown =
                 form.inProcess()

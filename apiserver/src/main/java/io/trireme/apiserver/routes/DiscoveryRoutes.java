@@ -101,7 +101,7 @@ final class DiscoveryRoutes {
      */
     ApiReply reply(ApiRequest request, String path) {
         var accept = AcceptHeader.of(request.headers());
-        if (accept.firstOf("application/json", PROTOBUF).isEmpty()) {
+        if (accept.firstOf("application/json", "application/yaml", PROTOBUF).isEmpty()) {
             throw AcceptHeader.notAcceptable();
         }
         if (path.equals("/api") || path.equals("/apis")) {

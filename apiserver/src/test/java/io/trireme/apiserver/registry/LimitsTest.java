@@ -1,6 +1,7 @@
 package io.trireme.apiserver.registry;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.api.GroupResource;
@@ -12,6 +13,10 @@ import io.trireme.store.Transaction;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+
+import tools.jackson.databind.node.JsonNodeFactory;
+
+import java.util.List;
 
 /** What is too large, unknown or unreadable. */
 final class LimitsTest {
@@ -152,5 +157,39 @@ final class LimitsTest {
                 registry.patch("merge", path + "/a", "{\"metadata\":{\"finalizers\":null}}")
                         .status());
         assertEquals(404, registry.get(path + "/a").status());
+    }
+
+    @Test
+    void managedFieldsThatDoNotFitAreDroppedExceptByAnApply() throws InterruptedException {
+        var map =
+                JsonNodeFactory.instance
+                        .objectNode()
+                        .put("apiVersion", "v1")
+                        .put("kind", "ConfigMap");
+        var data = map.putObject("data");
+        for (int i = 0; i < 3_300; i++) {
+            data.put("k".repeat(240) + i, "v");
+        }
+        registry.call("POST", MAPS, "{\"metadata\":{\"name\":\"grown\"},\"data\":{\"a\":\"b\"}}");
+
+        map.putObject("metadata").put("name", "grown");
+        var applied =
+                registry.call(
+                        "PATCH",
+                        MAPS + "/grown?fieldManager=test",
+                        HttpHeaders.of("Content-Type", "application/apply-patch+yaml"),
+                        map.toString());
+        var updated = registry.call("PUT", MAPS + "/grown", map.toString());
+        map.putObject("metadata").put("name", "created");
+        var created = registry.call("POST", MAPS, map.toString());
+
+        assertEquals(413, applied.status());
+        assertEquals(200, updated.status());
+        assertEquals(201, created.status());
+        for (String name : List.of("grown", "created")) {
+            var stored = registry.get(MAPS + "/" + name).json();
+            assertEquals(data, stored.path("data"));
+            assertFalse(stored.path("metadata").has("managedFields"));
+        }
     }
 }

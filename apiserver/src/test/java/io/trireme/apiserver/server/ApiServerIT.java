@@ -182,6 +182,15 @@ final class ApiServerIT {
     }
 
     @Test
+    void discoveryIsServedInYaml() throws Exception {
+        var request =
+                fixture.request("/apis/apps/v1", "bob-token").header("Accept", "application/yaml");
+        var reply = fixture.send(client, request);
+        assertEquals(200, reply.statusCode());
+        assertTrue(reply.body().contains("\nkind: APIResourceList\n"), reply.body());
+    }
+
+    @Test
     void unknownPathsAreTextOrStatusAsInKubernetes() throws Exception {
         assertEquals("404 page not found\n", get("/nope", "admin-token").body());
         assertEquals(

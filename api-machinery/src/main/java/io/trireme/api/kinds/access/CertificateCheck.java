@@ -28,7 +28,7 @@ final class CertificateCheck {
     /** Conditions that are true or not there. */
     private static final List<String> FINAL = List.of("Approved", "Denied", "Failed");
 
-    private static final List<String> APPROVAL = List.of("Approved", "Denied");
+    static final List<String> APPROVAL = List.of("Approved", "Denied");
 
     private static final String[] USAGES = {
         "any",
@@ -108,19 +108,13 @@ final class CertificateCheck {
     }
 
     private void keepsApproval(ObjectNode old, String type) {
-        var now = ofType(object, type);
-        var then = ofType(old, type);
-        if (now.size() > then.size()) {
+        if (ofType(object, type).size() > ofType(old, type).size()) {
             problems.forbidden(
                     CONDITIONS, "updates may not add a condition of type " + GoText.quoted(type));
-        } else if (now.size() == then.size() && !now.equals(then)) {
-            problems.forbidden(
-                    CONDITIONS,
-                    "updates may not modify a condition of type " + GoText.quoted(type));
         }
     }
 
-    private static List<ObjectNode> ofType(ObjectNode object, String type) {
+    static List<ObjectNode> ofType(ObjectNode object, String type) {
         return Fields.objects(object, "status", "conditions").stream()
                 .filter(condition -> Fields.text(condition, "type").equals(type))
                 .toList();

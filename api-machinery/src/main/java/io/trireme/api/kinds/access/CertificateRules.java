@@ -22,11 +22,23 @@ public final class CertificateRules {
                 .status(StatusMetadata.ALL_OPEN)
                 .fieldsPutBack("spec", "status")
                 .onUpdate((object, before) -> Fields.copy(before, object, "spec"))
+                .onStatusUpdate(CertificateRules::keepApproval)
                 .checkCreate(CertificateCheck::create)
                 .checkUpdate(CertificateCheck::update)
                 .checkStatusUpdate(CertificateCheck::statusUpdate)
                 .subresource("approval", approval())
                 .build();
+    }
+
+    /** A signer cannot edit an approval. Validation rejects one that it adds or removes. */
+    private static void keepApproval(ObjectNode object, ObjectNode before) {
+        for (var type : CertificateCheck.APPROVAL) {
+            var sent = CertificateCheck.ofType(object, type);
+            var kept = CertificateCheck.ofType(before, type);
+            for (int i = 0; sent.size() == kept.size() && i < sent.size(); i++) {
+                sent.get(i).removeAll().setAll(kept.get(i));
+            }
+        }
     }
 
     private static KindRules approval() {

@@ -148,7 +148,7 @@ public final class NetworkRules {
                         conditionFields(condition);
                     }
                 })
-                .status(StatusMetadata.ALL_OPEN)
+                .status(StatusMetadata.ALL_KEPT)
                 .checkCreate(ServiceRangeCheck::range)
                 .checkUpdate(ServiceRangeCheck::rangeUpdate)
                 .build();

@@ -102,9 +102,14 @@ public final class PodPriority implements Admission {
         }
     }
 
+    /** Whether this is a PriorityClass that cannot be deleted. A collection delete skips it. */
+    public static boolean isSystemClass(GroupResource resource, String name) {
+        return resource.equals(CLASSES) && SYSTEM.contains(name);
+    }
+
     private static void requireNoSystemClass(AdmissionRequest request, ObjectNode deleted) {
         String name = ObjectMeta.name(deleted);
-        if (SYSTEM.contains(name)) {
+        if (isSystemClass(request.resource(), name)) {
             throw Failures.forbidden(
                     request.resource(),
                     name,

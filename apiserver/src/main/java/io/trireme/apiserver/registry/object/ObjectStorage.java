@@ -29,7 +29,7 @@ public final class ObjectStorage {
     private static final Logger log = LoggerFactory.getLogger(ObjectStorage.class);
 
     /** The largest object, as with etcd. */
-    static final int OBJECT_BYTES_MAX = 3 << 19;
+    public static final int OBJECT_BYTES_MAX = 3 << 19;
 
     /** Room above the limit for what deletion adds: its timestamp, finalizers, a last status. */
     private static final int TERMINATING_EXTRA_BYTES = 128 << 10;

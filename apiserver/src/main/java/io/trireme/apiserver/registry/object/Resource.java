@@ -37,6 +37,11 @@ public record Resource(
         return new Resource(definition, rules, storage, other, effects, cache);
     }
 
+    /** The same, for rendering a subresource that has a kind of its own. */
+    public Resource withDefinition(ResourceDefinition other) {
+        return new Resource(other, rules, storage, view, effects, cache);
+    }
+
     /** The same, read from another cache. */
     public Resource withCache(WatchCache other) {
         return new Resource(definition, rules, storage, view, effects, other);

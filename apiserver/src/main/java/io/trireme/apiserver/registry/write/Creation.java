@@ -77,6 +77,7 @@ public final class Creation {
         var asked = context.withName(ObjectMeta.name(object));
         if (admission.admit(
                 asked.admission(Operation.CREATE, Optional.of(object), Optional.empty()))) {
+            OwnerReferences.dropRepeated(object, context.warnings());
             requireNamespace(context, object);
         }
         String generateName = ObjectMeta.text(object, "generateName");
@@ -202,7 +203,11 @@ public final class Creation {
             }
             HeapQuota.admitCreate(context);
             var tree = Trees.storedTree(object);
-            byte[] json = Json.write(tree);
+            byte[] whole = Json.write(tree);
+            byte[] json =
+                    Ownership.dropIfTooLarge(context, tree, whole.length)
+                            ? Json.write(tree)
+                            : whole;
             var unchanged = parents.unchanged(context, name, attempt > 0);
             switch (storage.put(
                     key,

@@ -3,6 +3,8 @@ package io.trireme.apiserver.registry.write;
 import io.trireme.api.apply.ManagedFields;
 import io.trireme.api.apply.ObjectVersions;
 import io.trireme.apiserver.registry.object.Clock;
+import io.trireme.apiserver.registry.object.ObjectMeta;
+import io.trireme.apiserver.registry.object.ObjectStorage;
 
 import tools.jackson.databind.node.ObjectNode;
 
@@ -22,6 +24,18 @@ public final class Ownership {
 
     ObjectNode updated(WriteContext context, ObjectNode before, ObjectNode after) {
         return track(context, Optional.of(before), after);
+    }
+
+    /**
+     * Removes managedFields from an object that is too large to store with them. An apply fails
+     * instead, because the next apply depends on them.
+     *
+     * @return whether the object changed
+     */
+    static boolean dropIfTooLarge(WriteContext context, ObjectNode object, int sizeBytes) {
+        return sizeBytes > ObjectStorage.OBJECT_BYTES_MAX
+                && !context.options().apply()
+                && ObjectMeta.of(object).remove("managedFields") != null;
     }
 
     /** As in Kubernetes, what was written by way of a Scale has no time. */

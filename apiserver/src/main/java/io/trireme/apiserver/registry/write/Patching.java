@@ -10,6 +10,7 @@ import io.trireme.api.codec.Json;
 import io.trireme.api.codec.ObjectDecoder;
 import io.trireme.api.codec.ParsedTree;
 import io.trireme.api.codec.YamlTrees;
+import io.trireme.api.kinds.Fields;
 import io.trireme.api.patch.JsonPatch;
 import io.trireme.api.patch.MergePatch;
 import io.trireme.api.patch.StrategicMergePatch;
@@ -134,7 +135,7 @@ public final class Patching {
     private static ParsedTree parse(byte[] body) {
         BodyDecoder.requireSize(body);
         try {
-            return Json.parseNotingDuplicates(body);
+            return Json.parseNotingDuplicates(Json.asUtf8(body));
         } catch (ApiStatusException e) {
             throw Failures.badRequest("error decoding patch: " + e.status().message());
         }
@@ -160,12 +161,25 @@ public final class Patching {
     private static void requireKind(ObjectNode result, GroupVersionKind kind) {
         String actualKind = result.path("kind").asString("");
         String actualVersion = result.path("apiVersion").asString("");
-        if (!actualKind.equals(kind.kind())
-                || !actualVersion.equals(kind.groupVersion().toString())) {
+        if (!normalizeKind(result, kind)) {
             throw patchError(
                     shown(Type.MERGE, result, result, false),
                     kindProblem(result, actualKind, actualVersion, kind));
         }
+    }
+
+    /**
+     * Rewrites {@code /v1}, which clients send when they join an empty group and a version.
+     *
+     * @return whether the object is of this kind
+     */
+    private static boolean normalizeKind(ObjectNode object, GroupVersionKind kind) {
+        String expected = kind.groupVersion().toString();
+        if (kind.group().isEmpty() && Fields.text(object, "apiVersion").equals("/" + expected)) {
+            object.put("apiVersion", expected);
+        }
+        return Fields.text(object, "kind").equals(kind.kind())
+                && Fields.text(object, "apiVersion").equals(expected);
     }
 
     private static String kindProblem(
@@ -226,9 +240,7 @@ public final class Patching {
         var tree = parseConfig(body, context);
         String apiVersion = tree.path("apiVersion").asString("");
         String sentKind = tree.path("kind").asString("");
-        boolean fits =
-                sentKind.equals(kind.kind()) && apiVersion.equals(kind.groupVersion().toString());
-        if (!fits) {
+        if (!normalizeKind(tree, kind)) {
             String shown =
                     apiVersion.isEmpty()
                             ? "/"

@@ -176,7 +176,11 @@ public final class Updating {
         if (context.dryRun()) {
             return new Step.Answer<>(new Updated(StoredObject.of(stored, live.revision()), false));
         }
-        byte[] json = Trees.stored(stored);
+        byte[] whole = Trees.stored(stored);
+        byte[] json =
+                Ownership.dropIfTooLarge(context, stored, whole.length)
+                        ? Trees.stored(stored)
+                        : whole;
         HeapQuota.admitUpdate(context, live, json);
         heartbeats.await(context);
         return new Step.Write<>(() -> put(context, live, json, attached));
@@ -206,6 +210,7 @@ public final class Updating {
                 context.admission(Operation.UPDATE, Optional.of(tracked), Optional.of(before));
         // Built-in plugins restore parts of a pod's spec, which decides on the next generation.
         if (admission.admit(request) || request.updates("", "pods")) {
+            OwnerReferences.dropRepeated(tracked, context.warnings());
             guard.check(context, tracked, Optional.of(before));
             Preconditions.requireIdentity(context, tracked);
             keepSystemFields(tracked, before);

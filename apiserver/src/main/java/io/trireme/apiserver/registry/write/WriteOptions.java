@@ -19,6 +19,7 @@ import java.util.List;
  *
  * @param kind such as {@code CreateOptions}
  * @param fieldManager empty if the client named none
+ * @param apply whether the write is a server-side apply
  * @param force apply takes fields over from other managers
  */
 public record WriteOptions(
@@ -26,6 +27,7 @@ public record WriteOptions(
         boolean dryRun,
         String fieldManager,
         FieldValidation fieldValidation,
+        boolean apply,
         boolean force)
         implements AdmissionRequest.Options {
     private static final int FIELD_MANAGER_BYTES_MAX = 128;
@@ -54,16 +56,17 @@ public record WriteOptions(
         if (!errors.isEmpty()) {
             throw Failures.invalid("meta.k8s.io", shownKind, "", errors);
         }
-        return new WriteOptions(shownKind, dryRun, manager, validation, query.flag("force"));
+        return new WriteOptions(shownKind, dryRun, manager, validation, apply, query.flag("force"));
     }
 
     /** Options of a write that the server makes of its own. */
     public static WriteOptions internal(String manager) {
-        return new WriteOptions("UpdateOptions", false, manager, FieldValidation.IGNORE, false);
+        return new WriteOptions(
+                "UpdateOptions", false, manager, FieldValidation.IGNORE, false, false);
     }
 
     public WriteOptions withDryRun(boolean dryRun) {
-        return new WriteOptions(kind, dryRun, fieldManager, fieldValidation, force);
+        return new WriteOptions(kind, dryRun, fieldManager, fieldValidation, apply, force);
     }
 
     /** Admission sees a patch as the create or update that it results in. */
@@ -71,7 +74,7 @@ public record WriteOptions(
         String seen =
                 operation == AdmissionRequest.Operation.CREATE ? "CreateOptions" : "UpdateOptions";
         return new Admitted(
-                new WriteOptions(seen, dryRun, fieldManager, fieldValidation, false),
+                new WriteOptions(seen, dryRun, fieldManager, fieldValidation, false, false),
                 kind.equals("PatchOptions"));
     }
 
