@@ -1,8 +1,9 @@
 package io.trireme.node.kubelet.env;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.fabric8.kubernetes.api.model.FileKeySelector;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.trireme.common.text.TextFiles;
 
 import java.io.IOException;
 import java.util.Optional;
@@ -16,7 +17,7 @@ public final class EnvFile {
     /** A value may span lines. As in a shell, a space after the equals sign ends it. */
     private static final Pattern ENTRY =
             Pattern.compile(
-                    "[ \\t]*+(?:(?<key>[^#=\\s][^=\\s]*+)=(?:'(?<value>[^']*+)'[ \\t]*+(?:#[^\\n]*+)?|[ \\t][^\\n]*+)|#[^\\n]*+)?(?:\\n|\\z)");
+                    "[ \\t]*+(?:(?<key>[^#=\\n][^=\\n]*+)(?<![ \\t])=(?:'(?<value>[^']*+)'[ \\t]*+(?:#[^\\n]*+)?|[ \\t][^\\n]*+)|#[^\\n]*+)?(?:\\n|\\z)");
 
     /** The reader of files in a pod's emptyDir volumes. */
     @FunctionalInterface
@@ -33,12 +34,9 @@ public final class EnvFile {
         try {
             byte[] bytes =
                     source.read(pod, selector.getVolumeName(), selector.getPath(), BYTES_MAX + 1);
-            if (bytes.length > BYTES_MAX) {
-                throw new IOException("it is larger than 1 MiB");
-            }
-            value =
-                    findValue(
-                            TextFiles.decode(bytes, "it").replace("\r\n", "\n"), selector.getKey());
+            // Any bytes are valid. The runtime would replace those that are not UTF-8 anyway.
+            String text = new String(bytes, UTF_8).replaceAll("\r(\n|\\z)", "\n");
+            value = findValue(text, selector.getKey(), bytes.length > BYTES_MAX);
         } catch (IOException e) {
             throw new ContainerConfigException(
                     "couldn't parse env file \"%s\": %s"
@@ -53,10 +51,19 @@ public final class EnvFile {
         return value;
     }
 
-    private static Optional<String> findValue(String text, String key) throws IOException {
+    /**
+     * @param truncated whether the text is only the beginning of the file
+     */
+    @SuppressWarnings("JdkObsolete") // hitEnd is meant for partial input, as here.
+    private static Optional<String> findValue(String text, String key, boolean truncated)
+            throws IOException {
         Matcher entry = ENTRY.matcher(text);
         for (int position = 0; position < text.length(); position = entry.end()) {
-            if (!entry.region(position, text.length()).lookingAt()) {
+            boolean valid = entry.region(position, text.length()).lookingAt();
+            if (truncated && entry.hitEnd()) {
+                break;
+            }
+            if (!valid) {
                 throw new IOException(
                         "line "
                                 + (text.substring(0, position).lines().count() + 1)
@@ -65,6 +72,9 @@ public final class EnvFile {
             if (key.equals(entry.group("key"))) {
                 return Optional.ofNullable(entry.group("value")).filter(value -> !value.isEmpty());
             }
+        }
+        if (truncated) {
+            throw new IOException("the key is not within its first 1 MiB");
         }
         return Optional.empty();
     }
