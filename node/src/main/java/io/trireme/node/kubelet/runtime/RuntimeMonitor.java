@@ -90,6 +90,12 @@ public final class RuntimeMonitor implements AutoCloseable {
         return states.keySet();
     }
 
+    /** As of the last list. */
+    public boolean hasRunningContainer(String podUid) {
+        return states.getOrDefault(podUid, Map.of())
+                .containsValue(Cri.ContainerState.CONTAINER_RUNNING);
+    }
+
     private long count(Enum<?> state) {
         return states.values().stream()
                 .flatMap(pod -> pod.values().stream())

@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
  * A manifest as the pod that it describes on one node, with the API server's defaults and
  * validation.
  *
- * @param warnings about unknown and duplicate fields, and stray blanks
+ * @param warnings about unknown and duplicate fields
  */
 record StaticPodManifest(Pod pod, List<String> warnings) {
     private static final GroupVersionKind POD = new GroupVersionKind("", "v1", "Pod");

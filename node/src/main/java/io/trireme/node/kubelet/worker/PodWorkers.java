@@ -45,6 +45,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
@@ -285,13 +286,16 @@ public final class PodWorkers implements AutoCloseable {
                     RestoredVersion.hasSyncedWithServer(pods)
                             && parts.monitor().health().runtimeProblem().isEmpty();
             if (ready) {
-                endOrphans(uid -> !PodOrigin.isStatic(uid));
+                for (String uid : orphanUids(uid -> !PodOrigin.isStatic(uid))) {
+                    endOrphan(uid);
+                }
             }
             sweep.await(ready ? SWEEP_PERIOD : Duration.ofMillis(500));
         }
     }
 
-    void endOrphans(Predicate<String> uids) throws InterruptedException {
+    /** The pods that have left something on the node, and have no API object and no worker. */
+    Set<String> orphanUids(Predicate<String> uids) {
         var leftovers = new TreeSet<>(parts.monitor().podUids());
         leftovers.addAll(parts.volumes().podsOnDisk());
         leftovers.addAll(parts.files().podUids());
@@ -299,10 +303,12 @@ public final class PodWorkers implements AutoCloseable {
         leftovers.removeIf(uids.negate());
         pods.list().forEach(pod -> leftovers.remove(pod.getMetadata().getUid()));
         leftovers.removeAll(byUid.keySet());
-        for (String uid : leftovers) {
-            Pod orphan = OrphanPods.rebuild(uid, parts.runtime(), parts.context().clock());
-            workerOf(orphan).removed(orphan);
-        }
+        return leftovers;
+    }
+
+    void endOrphan(String uid) throws InterruptedException {
+        Pod orphan = OrphanPods.rebuild(uid, parts.runtime(), parts.context().clock());
+        workerOf(orphan).removed(orphan);
     }
 
     private final class PodHandler implements EventHandler<Pod> {

@@ -10,6 +10,7 @@ import io.trireme.client.json.ObjectCodec;
 import io.trireme.common.loop.BackgroundLoop;
 import io.trireme.common.loop.Wakeup;
 import io.trireme.node.kubelet.staticpod.ManifestDirectory;
+import io.trireme.node.kubelet.staticpod.ManifestScan;
 import io.trireme.node.kubelet.staticpod.MirrorPods;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.Tasks;
@@ -20,12 +21,12 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** The node's static pods: one thread starts and ends their workers, another writes mirror pods. */
 final class StaticPods {
@@ -42,6 +43,7 @@ final class StaticPods {
     private final Informer<Node> node;
     private final Optional<ManifestDirectory> directory;
     private final MirrorPods mirrors;
+    private final UnmanagedStaticPods unmanaged;
     private final Wakeup scanWakeup = new Wakeup();
     private final Wakeup mirrorWakeup = new Wakeup();
     private final Deadline mirrorWait = Deadline.in(MIRROR_WAIT);
@@ -50,7 +52,6 @@ final class StaticPods {
     private volatile Optional<Map<ObjectKey, Pod>> byKey = Optional.empty();
 
     private volatile boolean restartTerminated;
-    private boolean orphansEnded;
 
     StaticPods(
             WorkerParts parts,
@@ -65,6 +66,7 @@ final class StaticPods {
         this.directory =
                 directory.map(path -> new ManifestDirectory(path, parts.context().nodeName()));
         this.mirrors = new MirrorPods(parts.context().client());
+        this.unmanaged = new UnmanagedStaticPods(parts, workers);
     }
 
     void start(Tasks tasks) {
@@ -104,22 +106,18 @@ final class StaticPods {
     }
 
     private Duration scan() throws IOException, InterruptedException {
-        var wanted = new LinkedHashMap<String, Pod>();
-        if (directory.isPresent()) {
-            directory.get().scan().forEach(pod -> wanted.put(pod.getMetadata().getUid(), pod));
-        }
+        ManifestScan manifests =
+                directory.isPresent() ? directory.get().scan() : ManifestScan.EMPTY;
         if (parts.monitor().health().runtimeProblem().isPresent()) {
             return SCAN_PERIOD.dividedBy(4);
         }
-        if (!orphansEnded) {
-            workers.endOrphans(uid -> PodOrigin.isStatic(uid) && !wanted.containsKey(uid));
-            orphansEnded = true;
-        }
-        Map<ObjectKey, Pod> current = endUnwanted(wanted.keySet());
+        unmanaged.update(manifests);
+        Map<ObjectKey, Pod> current = endUnwanted(manifests);
         // A new version of a pod starts when the old one has released its ports and files.
         List<Pod> added =
-                wanted.values().stream()
+                manifests.pods().values().stream()
                         .filter(pod -> !current.containsKey(ObjectKey.of(pod)))
+                        .filter(pod -> !unmanaged.conflictsWith(pod))
                         .toList();
         added.forEach(pod -> current.put(ObjectKey.of(pod), pod));
         if (!byKey.equals(Optional.of(current))) {
@@ -130,11 +128,17 @@ final class StaticPods {
             log.atInfo().addKeyValue("pod", ObjectKey.of(pod)).log("starting static pod");
             var _ = workers.workerOf(withMirroredStatus(pod));
         }
+        for (var manifest : manifests.pods().entrySet()) {
+            String uid = manifest.getValue().getMetadata().getUid();
+            if (workers.find(uid).isPresent()) {
+                parts.files().writeManifestName(uid, manifest.getKey());
+            }
+        }
         return SCAN_PERIOD;
     }
 
     /** Returns the static pods that have a worker. */
-    private Map<ObjectKey, Pod> endUnwanted(Set<String> wantedUids) {
+    private Map<ObjectKey, Pod> endUnwanted(ManifestScan manifests) {
         boolean restart = restartTerminated;
         restartTerminated = false;
         var running = new HashMap<ObjectKey, Pod>();
@@ -145,7 +149,7 @@ final class StaticPods {
             }
             running.put(ObjectKey.of(pod), pod);
             boolean ends =
-                    !wantedUids.contains(pod.getMetadata().getUid())
+                    !manifests.defines(pod.getMetadata().getUid())
                             || (restart && worker.hasTermination());
             if (ends && !PodStates.terminating(pod)) {
                 log.atInfo().addKeyValue("pod", ObjectKey.of(pod)).log("stopping static pod");
@@ -180,10 +184,25 @@ final class StaticPods {
         if (byKey.isEmpty() || !stored.hasSynced() || registered.isEmpty()) {
             return SCAN_PERIOD;
         }
+        // An unmanaged pod keeps its mirror: Services and NetworkPolicies know the pod by it.
+        var others = new ArrayList<Pod>();
+        var kept = new HashSet<ObjectKey>();
+        for (Pod pod : stored.list()) {
+            Optional<String> warning = unmanaged.findWarning(pod);
+            if (warning.isPresent()) {
+                parts.events().warning(pod, "InvalidManifest", warning.get());
+                kept.add(ObjectKey.of(pod));
+            } else {
+                others.add(pod);
+            }
+        }
         // An orphan's spec is rebuilt from the runtime, and is no valid pod.
         List<Pod> shown =
-                list().stream().filter(pod -> pod.getSpec().getNodeName() != null).toList();
-        mirrors.reconcile(shown, stored.list(), registered.get());
+                list().stream()
+                        .filter(pod -> pod.getSpec().getNodeName() != null)
+                        .filter(pod -> !kept.contains(ObjectKey.of(pod)))
+                        .toList();
+        mirrors.reconcile(shown, others, registered.get());
         return MIRROR_PERIOD;
     }
 }

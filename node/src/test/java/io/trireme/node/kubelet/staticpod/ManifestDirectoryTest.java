@@ -21,7 +21,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 final class ManifestDirectoryTest {
     private static final String WEB =
@@ -94,15 +96,17 @@ final class ManifestDirectoryTest {
         Files.writeString(directory.resolve(".a.yaml.swp"), WEB.replace("web", "hidden"));
         Files.writeString(directory.resolve("b.yaml.bak"), WEB.replace("app:1", "app:0"));
         Files.createDirectory(directory.resolve("a.d"));
-        assertEquals(List.of(parse(WEB, "n1")), manifests.scan());
+        assertEquals(Map.of("b.yaml", parse(WEB, "n1")), manifests.scan().pods());
 
         Files.delete(directory.resolve("b.yaml.bak"));
         Files.writeString(directory.resolve("b.yaml"), "spec: [");
-        assertEquals(List.of(parse(WEB, "n1")), manifests.scan());
+        assertEquals(Map.of("b.yaml", parse(WEB, "n1")), manifests.scan().pods());
 
         Files.delete(directory.resolve("b.yaml"));
-        assertEquals(List.of(), manifests.scan());
-        assertEquals(List.of(), new ManifestDirectory(directory.resolve("missing"), "n1").scan());
+        assertEquals(Map.of(), manifests.scan().pods());
+        assertEquals(
+                ManifestScan.EMPTY,
+                new ManifestDirectory(directory.resolve("missing"), "n1").scan());
     }
 
     @Test
@@ -114,5 +118,37 @@ final class ManifestDirectoryTest {
         assertTrue(
                 thrown.getMessage().contains("line 5, column 1: found character '\\t(TAB)'"),
                 thrown::getMessage);
+    }
+
+    @Test
+    void brokenLinkIsUnreadableAndNotRemoved() throws IOException {
+        Path target = Files.writeString(directory.resolve(".target"), WEB);
+        Path link = Files.createSymbolicLink(directory.resolve("web"), target);
+        var manifests = new ManifestDirectory(directory, "n1");
+        ManifestScan before = manifests.scan();
+
+        Files.delete(target);
+
+        assertEquals(before, manifests.scan());
+        assertEquals(
+                Map.of("web", "java.nio.file.NoSuchFileException: " + link),
+                new ManifestDirectory(directory, "n1").scan().unreadable());
+        var failure = assertThrows(IOException.class, new ManifestDirectory(link, "n1")::scan);
+        assertTrue(failure.getMessage().contains(link.toString()), failure::getMessage);
+    }
+
+    @Test
+    void podOfAnUnknownFileMayComeFromAnyUnreadableOneThatNoValidOnePrecedes() throws IOException {
+        Files.writeString(directory.resolve("a"), "spec: [");
+        Files.writeString(directory.resolve("b"), WEB);
+        Files.writeString(directory.resolve("c"), "spec: [");
+        ManifestScan scan = new ManifestDirectory(directory, "n1").scan();
+        var web = new ObjectKey("default", "web-n1");
+        var other = new ObjectKey("default", "other-n1");
+
+        assertEquals(Set.of("a", "c"), scan.unreadableSources(other, Optional.empty()).keySet());
+        assertEquals(Set.of("a"), scan.unreadableSources(web, Optional.empty()).keySet());
+        assertEquals(Set.of("c"), scan.unreadableSources(other, Optional.of("c")).keySet());
+        assertEquals(Map.of(), scan.unreadableSources(other, Optional.of("removed")));
     }
 }

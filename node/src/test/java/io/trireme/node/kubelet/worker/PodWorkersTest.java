@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.file.StandardOpenOption.APPEND;
+
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.NodeStatus;
@@ -405,6 +408,51 @@ final class PodWorkersTest {
         start();
         await().until(() -> workers.pods().stream().filter(PodStates::ready).count() == 2);
         assertEquals(List.of("stop changed-n1/old 30s", "start changed-n1/new"), runtime.calls);
+    }
+
+    @Test
+    void staticPodOutlivesARestartWhileItsManifestIsUnreadable() throws Exception {
+        for (String name : List.of("fixed", "removed", "unrecorded")) {
+            writeManifest(name, "a");
+        }
+        start();
+        Pod mirror = awaitPod("fixed-n1", PodStates::ready);
+        Path removedRecord = awaitManifestRecord("removed-n1");
+        Path record = awaitManifestRecord("unrecorded-n1");
+        stopKubelet();
+        runtime.calls.clear();
+        // Release 0.4.0 does not record a pod's file.
+        Files.delete(record);
+        Files.delete(root.resolve("manifests/removed"));
+        for (String name : List.of("fixed", "unrecorded")) {
+            Files.writeString(root.resolve("manifests", name), "\n# café", ISO_8859_1, APPEND);
+        }
+
+        node.context.metrics().removeMatching((_, _) -> true);
+        start();
+
+        await().until(() ->
+                Files.notExists(removedRecord) && node.server.stored(Pod.class).size() == 2);
+        await().until(() -> node.events.toString().contains("{fixed=the file is not valid UTF-8"));
+        assertEquals(List.of("stop removed-n1/a 30s"), runtime.calls);
+
+        writeManifest("fixed", "a");
+        Files.delete(root.resolve("manifests/unrecorded"));
+
+        await().until(() ->
+                node.server.stored(Pod.class).size() == 1 && runtime.containerCount() == 1);
+        await().until(() -> workers.findPod(ObjectKey.of(mirror)).isPresent());
+        assertEquals(List.of("stop removed-n1/a 30s", "stop unrecorded-n1/a 30s"), runtime.calls);
+        assertEquals(
+                mirror.getMetadata().getUid(),
+                awaitPod("fixed-n1", PodStates::ready).getMetadata().getUid());
+    }
+
+    private Path awaitManifestRecord(String pod) {
+        String uid = PodOrigin.nodeUid(awaitPod(pod, PodStates::ready));
+        Path record = root.resolve("pod-files", uid, "manifest-name");
+        await().until(() -> Files.exists(record));
+        return record;
     }
 
     @Test
