@@ -6,6 +6,7 @@ import com.codahale.metrics.MetricRegistry;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Taint;
+import io.fabric8.kubernetes.api.model.Toleration;
 import io.trireme.api.pod.PodStates;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.ResourceClient;
@@ -37,6 +38,12 @@ import java.util.function.Consumer;
 /** Evicts the pods of a claim whose device has a NoExecute taint that it does not tolerate. */
 public final class DeviceTaintEvictionLoop {
     public static final String NAME = "device-taint-eviction-controller";
+
+    /** Unlike a pod's tolerations, those of a claim count in any order. */
+    private static final Comparator<Toleration> UNLIMITED_THEN_SHORTEST =
+            Comparator.comparing(
+                    Toleration::getTolerationSeconds,
+                    Comparator.nullsFirst(Comparator.naturalOrder()));
 
     private static final String BY_POOL = "pool";
     private static final PodDisruption DISRUPTION =
@@ -122,7 +129,9 @@ public final class DeviceTaintEvictionLoop {
         var times = new ArrayList<Instant>();
         for (JsonNode result : claim.results()) {
             if (EvictionPlan.of(
-                            DeviceTaints.tolerations(result),
+                            DeviceTaints.tolerations(result).stream()
+                                    .sorted(UNLIMITED_THEN_SHORTEST)
+                                    .toList(),
                             since,
                             taints(result),
                             Instant.EPOCH,

@@ -20,9 +20,9 @@ sealed interface EvictionPlan {
     record Leave(Instant at) implements EvictionPlan {}
 
     /**
-     * Plans from the node's taints. Every NoExecute taint must be tolerated; the shortest
-     * tolerationSeconds counts, from the time the taint was added, or that the pod was made: one
-     * that names a node which is down for long must not be replaced again and again at once.
+     * Plans from the node's taints. Every NoExecute taint must be tolerated. The seconds count from
+     * the time the taint was added, or that the pod was made: one that names a node which is down
+     * for long must not be replaced again and again at once.
      *
      * @param seen when the taints were first seen with this pod, for taints that carry no time
      */
@@ -32,6 +32,7 @@ sealed interface EvictionPlan {
     }
 
     /**
+     * @param all for each taint, the first one that matches counts
      * @param start the timestamp before which no toleration's seconds count
      */
     static EvictionPlan of(
@@ -48,17 +49,15 @@ sealed interface EvictionPlan {
             Instant added = Timestamps.parse(taint.getTimeAdded()).map(time::steady).orElse(seen);
             Instant created = Timestamps.parse(start).map(time::steady).orElse(seen);
             Instant since = created.isAfter(added) ? created : added;
-            List<Toleration> tolerations =
-                    all.stream().filter(one -> Tolerations.tolerates(one, taint)).toList();
-            if (tolerations.isEmpty()) {
+            Optional<Toleration> toleration =
+                    all.stream().filter(one -> Tolerations.tolerates(one, taint)).findFirst();
+            if (toleration.isEmpty()) {
                 return new Leave(since);
             }
             Optional<Instant> end =
-                    tolerations.stream()
-                            .filter(one -> one.getTolerationSeconds() != null)
-                            .map(one -> Math.max(0, one.getTolerationSeconds()))
-                            .min(Long::compareTo)
-                            .map(seconds -> since.plus(Timestamps.seconds(seconds)));
+                    toleration
+                            .map(Toleration::getTolerationSeconds)
+                            .map(seconds -> since.plus(Timestamps.seconds(Math.max(0, seconds))));
             if (end.isPresent() && (earliest.isEmpty() || end.get().isBefore(earliest.get()))) {
                 earliest = end;
             }
