@@ -10,6 +10,7 @@ import io.trireme.controllers.deployment.DeploymentAction.CreateReplicaSet;
 import io.trireme.controllers.deployment.DeploymentAction.DeleteReplicaSet;
 import io.trireme.controllers.deployment.DeploymentAction.UpdateStatus;
 import io.trireme.controllers.workload.Counts;
+import io.trireme.controllers.workload.DependentNames;
 import io.trireme.controllers.workload.PodTemplateHash;
 import io.trireme.controllers.workload.ReconcileTime;
 
@@ -89,7 +90,7 @@ record DeploymentPlan(List<DeploymentAction> actions, Optional<Duration> lookAga
                 Revisions.withRevision(new TreeMap<>(), deployment, Revisions.next(state.old()));
         return new ReplicaSetBuilder()
                 .withNewMetadata()
-                .withName(name + "-" + hash)
+                .withName(DependentNames.of(name, hash))
                 .withNamespace(deployment.getMetadata().getNamespace())
                 .withLabels(templateLabels(deployment))
                 .addToLabels(PodTemplateHash.LABEL, hash)

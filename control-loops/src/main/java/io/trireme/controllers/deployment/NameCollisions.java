@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import io.trireme.client.ResourceClient;
 import io.trireme.controllers.workload.ClaimPlan;
 import io.trireme.controllers.workload.Counts;
+import io.trireme.controllers.workload.DependentNames;
 import io.trireme.controllers.workload.PodTemplateHash;
 
 import java.util.Optional;
@@ -44,7 +45,7 @@ record NameCollisions(Deployment deployment, ResourceClient<ReplicaSet> sets) {
                 new ReplicaSetBuilder(wanted)
                         .editMetadata()
                         .withName(null)
-                        .withGenerateName(deployment.getMetadata().getName() + "-")
+                        .withGenerateName(DependentNames.prefix(deployment.getMetadata().getName()))
                         .endMetadata()
                         .build();
         ReplicaSet admitted = sets.tryCreate(unnamed);
@@ -68,9 +69,9 @@ record NameCollisions(Deployment deployment, ResourceClient<ReplicaSet> sets) {
     }
 
     private String name(int collisions) {
-        return deployment.getMetadata().getName()
-                + "-"
-                + PodTemplateHash.of(
-                        deployment.getSpec().getTemplate(), Counts.omitZero(collisions));
+        return DependentNames.of(
+                deployment.getMetadata().getName(),
+                PodTemplateHash.of(
+                        deployment.getSpec().getTemplate(), Counts.omitZero(collisions)));
     }
 }

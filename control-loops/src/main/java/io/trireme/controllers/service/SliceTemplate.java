@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
 import io.trireme.controllers.cache.ClusterCaches;
+import io.trireme.controllers.workload.DependentNames;
 import io.trireme.controllers.workload.Owners;
 
 import java.util.Map;
@@ -23,8 +24,6 @@ public record SliceTemplate(
         Optional<SortedMap<String, String>> annotations) {
     /** The label that says who keeps a slice; others may make slices for the same Service. */
     static final String MANAGED_BY_LABEL = "endpointslice.kubernetes.io/managed-by";
-
-    private static final int NAME_LENGTH_MAX = 253;
 
     /** The labels by which the slices of a Service and of one writer are found. */
     public static Map<String, String> ownLabels(String service, String managedBy) {
@@ -59,7 +58,7 @@ public record SliceTemplate(
         String name = owner.getMetadata().getName();
         return new EndpointSliceBuilder()
                 .withNewMetadata()
-                .withGenerateName(name.length() < NAME_LENGTH_MAX ? name + "-" : name)
+                .withGenerateName(DependentNames.prefix(name))
                 .withNamespace(owner.getMetadata().getNamespace())
                 .endMetadata()
                 .withAddressType(family);

@@ -22,7 +22,7 @@ public final class PodTemplates {
                 template.getMetadata() == null ? new ObjectMeta() : template.getMetadata();
         return new PodBuilder()
                 .withNewMetadata()
-                .withGenerateName(owner.getMetadata().getName() + "-")
+                .withGenerateName(DependentNames.prefix(owner.getMetadata().getName()))
                 .withNamespace(owner.getMetadata().getNamespace())
                 .withLabels(metadata.getLabels())
                 .withAnnotations(metadata.getAnnotations())

@@ -17,11 +17,13 @@ import io.trireme.controllers.deployment.DeploymentAction.DeleteReplicaSet;
 import io.trireme.controllers.deployment.DeploymentAction.Scaling;
 import io.trireme.controllers.deployment.DeploymentAction.UpdateReplicaSet;
 import io.trireme.controllers.deployment.DeploymentAction.UpdateStatus;
+import io.trireme.controllers.workload.DependentNames;
 import io.trireme.controllers.workload.PodTemplateHash;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.util.List;
@@ -86,6 +88,20 @@ class DeploymentPlanTest {
         assertEquals("NewReplicaSetCreated", progressing.getReason());
         assertEquals(
                 "Created new replica set \"web-%s\"".formatted(hash), progressing.getMessage());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"aa", "a.", ".a"})
+    void longestNameGivesValidNamesOfSetsAndPods(String part) {
+        var test = DeploymentCase.of("3", null);
+        test.deployment().getMetadata().setName("aa" + part.repeat(125) + "a");
+
+        ReplicaSet created = onlyAction(test.plan(), CreateReplicaSet.class).replicaSet();
+
+        String name = created.getMetadata().getName();
+        String hash = created.getMetadata().getLabels().get("pod-template-hash");
+        assertTrue(name.length() <= 253 && name.endsWith("a-" + hash), name);
+        assertTrue(DependentNames.prefix(name).length() <= 253);
     }
 
     @Test
