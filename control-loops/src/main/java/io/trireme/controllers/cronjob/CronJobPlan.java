@@ -54,6 +54,7 @@ final class CronJobPlan {
         CronJobSpec spec = plan.cronJob.getSpec();
         state.jobs().stream().filter(plan::isUntold).forEach(plan.untold::add);
         plan.untold.forEach(job -> plan.scheduled(ScheduledJobs.time(job).orElseThrow()));
+        state.jobs().forEach(plan::noteSuccess);
         plan.dropHistory("Complete", spec.getSuccessfulJobsHistoryLimit());
         plan.dropHistory("Failed", spec.getFailedJobsHistoryLimit());
         state.jobs().stream().filter(job -> !plan.history.contains(job)).forEach(plan::lookAt);
@@ -147,6 +148,13 @@ final class CronJobPlan {
         return one -> one.getUid().equals(job.getMetadata().getUid());
     }
 
+    private void noteSuccess(Job job) {
+        JobStates.condition(job.getStatus(), "Complete")
+                .map(_ -> job.getStatus().getCompletionTime())
+                .filter(completion -> isLater(completion, status.getLastSuccessfulTime()))
+                .ifPresent(status::setLastSuccessfulTime);
+    }
+
     private void lookAt(Job job) {
         String name = job.getMetadata().getName();
         var end = JobStates.end(job);
@@ -156,10 +164,6 @@ final class CronJobPlan {
                         "SawCompletedJob",
                         "Saw completed job: %s, condition: %s"
                                 .formatted(name, end.get().getType()));
-            }
-            String completion = job.getStatus().getCompletionTime();
-            if (isLater(completion, status.getLastSuccessfulTime())) {
-                status.setLastSuccessfulTime(completion);
             }
         } else if (status.getActive().stream().noneMatch(refersTo(job))) {
             if (ScheduledJobs.time(job).isPresent()) {

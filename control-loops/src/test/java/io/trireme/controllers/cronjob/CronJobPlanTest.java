@@ -69,6 +69,7 @@ or replace each other             | 'schedule':'* * * * *','concurrencyPolicy':'
 a Job has ended                   | 'schedule':'30 * * * *' | | ok+ | SawCompletedJob, succeeded, again 1170
 a Job has failed                  | 'schedule':'30 * * * *' | | fail+ | SawCompletedJob, again 1170
 old successes go                  | 'schedule':'30 * * * *','successfulJobsHistoryLimit':1 | | ok ok fail ok run+ | delete a b, succeeded, active e, again 1170
+a success that is not kept counts | 'schedule':'30 * * * *','successfulJobsHistoryLimit':0 | | ok+ | delete a, succeeded, again 1170
 old failures go                   | 'schedule':'30 * * * *','failedJobsHistoryLimit':0 | | ok fail+ | delete b, succeeded, again 1170
 an active Job is missing          | 'schedule':'30 * * * *' | 'active':[{'name':'x','uid':'uid-gone'}] | | MissingJob, again 1170
 a start that was cut short        | 'schedule':'* * * * *' | | run* | active a, again 30
