@@ -21,6 +21,8 @@ import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.trireme.api.pod.PodStates;
+import io.trireme.api.status.ApiStatus;
+import io.trireme.client.ApiClientException;
 import io.trireme.client.DeleteOptions;
 
 import org.junit.jupiter.api.AfterEach;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 class DeletionControllersTest {
@@ -175,6 +178,28 @@ class DeletionControllersTest {
             shop.release("held");
 
             eventually(() -> assertTrue(cluster.find(Namespace.class, "shop").isEmpty()));
+        }
+    }
+
+    @Test
+    void nothingElseOfANamespaceGoesWhileItsPodsCannotBeDeleted() throws InterruptedException {
+        cluster.server.add(namespace("shop"));
+        cluster.server.add(TestObjects.podOn(FakeCluster.NODE, "web", 0));
+        cluster.server.add(configMap("used", List.of()));
+        cluster.server.intercept(call -> {
+            if (call.method().equals("DELETE") && call.pathAndQuery().contains("/pods")) {
+                throw new ApiClientException(
+                        new ApiStatus(403, "Forbidden", "denied", Optional.empty()));
+            }
+        });
+        try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
+            shop.deleteNamespace("shop");
+
+            eventually(() ->
+                    assertTrue(
+                            shop.namespaceCondition("NamespaceDeletionContentFailure")
+                                    .contains("denied")));
+            assertTrue(cluster.find(ConfigMap.class, "used").isPresent());
         }
     }
 

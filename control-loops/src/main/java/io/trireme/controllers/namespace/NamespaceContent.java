@@ -28,6 +28,8 @@ final class NamespaceContent {
     /** Metadata is small, and a later page costs the server a read of its store. */
     private static final int PAGE = 5000;
 
+    private static final String PODS = "pods.";
+
     private static final DeleteOptions BACKGROUND =
             DeleteOptions.DEFAULT.withPropagationPolicy("Background");
 
@@ -81,7 +83,8 @@ final class NamespaceContent {
             for (ServedResource one : stage) {
                 empty(namespace, one, sweep);
             }
-            if (!sweep.remaining().isEmpty()) {
+            // Pods that could not be deleted still need their NetworkPolicies.
+            if (!sweep.remaining().isEmpty() || sweep.deletionFailures().containsKey(PODS)) {
                 return sweep;
             }
         }
@@ -104,7 +107,7 @@ final class NamespaceContent {
      * stayed last time: while it stays, there is no need to look at all the others again.
      */
     private static int stage(ServedResource resource, Set<String> stayed) {
-        if (resource.group().isEmpty() && resource.resource().equals("pods")) {
+        if (resource.qualifiedName().equals(PODS)) {
             return 0;
         }
         return stayed.contains(resource.qualifiedName()) ? 1 : 2;
