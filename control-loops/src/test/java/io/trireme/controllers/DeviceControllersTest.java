@@ -11,6 +11,7 @@ import static io.trireme.controllers.device.TestDevices.tree;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
@@ -121,6 +122,7 @@ class DeviceControllersTest {
         ResourceClaim claim = storedClaims().getFirst();
         assertTrue(claim.name().matches("p{53}-[0-9a-f]{8}"), claim.name());
         assertEquals(Map.of("team", "ml"), claim.getMetadata().getLabels());
+        assertNull(claim.getMetadata().getOwnerReferences().getFirst().getBlockOwnerDeletion());
         assertEquals(
                 Map.of("resource.kubernetes.io/pod-claim-name", "a"),
                 claim.getMetadata().getAnnotations());
@@ -182,7 +184,7 @@ class DeviceControllersTest {
             cluster.server.add(
                     claim(
                             "c" + seconds,
-                            "requests: [{name: r, exactly: {deviceClassName: gpu, tolerations: [{operator: Exists, tolerationSeconds: "
+                            "requests: [{name: r, exactly: {deviceClassName: gpu, tolerations: [{operator: Exists, tolerationSeconds: 7200}, {operator: Exists, tolerationSeconds: "
                                     + seconds
                                     + "}]}}]"));
             addPod(

@@ -38,7 +38,7 @@ final class ResourceClaimPlan {
                         .withLabels(claim.getMetadata().getLabels())
                         .withAnnotations(claim.getMetadata().getAnnotations())
                         .addToAnnotations(ENTRY_ANNOTATION, entry.getName())
-                        .withOwnerReferences(Owners.controllerReference(pod, "v1", "Pod"))
+                        .withOwnerReferences(Owners.claimReference(pod))
                         .build());
         return claim;
     }

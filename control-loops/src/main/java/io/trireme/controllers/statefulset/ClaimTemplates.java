@@ -55,6 +55,7 @@ final class ClaimTemplates {
                 .withLabels(template.getMetadata().getLabels())
                 .addToLabels(set.getSpec().getSelector().getMatchLabels())
                 .withAnnotations(template.getMetadata().getAnnotations())
+                .withFinalizers(template.getMetadata().getFinalizers())
                 .withOwnerReferences(owner(set, Optional.empty()).stream().toList())
                 .endMetadata()
                 .withSpec(template.getSpec())

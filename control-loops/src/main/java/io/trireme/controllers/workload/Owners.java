@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
 
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +35,15 @@ public final class Owners {
         return controllerOf(object)
                 .filter(reference -> reference.getUid().equals(owner.getMetadata().getUid()))
                 .isPresent();
+    }
+
+    /**
+     * The reference of a pod's generated ResourceClaim, which does not block the pod's deletion.
+     */
+    public static OwnerReference claimReference(Pod pod) {
+        OwnerReference reference = controllerReference(pod, "v1", "Pod");
+        reference.setBlockOwnerDeletion(null);
+        return reference;
     }
 
     /** The reference that makes {@code owner} the controller of an object. */

@@ -96,6 +96,7 @@ final class StatefulSetCase {
                                     new PersistentVolumeClaimBuilder()
                                             .withNewMetadata()
                                             .withName("data")
+                                            .withFinalizers("example.com/backup")
                                             .endMetadata()
                                             .withNewSpec()
                                             .endSpec()

@@ -89,6 +89,9 @@ class StatefulSetPlanTest {
     }
 
     private static String describe(Pod pod, Step step) {
+        if (step instanceof CreateClaim(var claim)) {
+            assertEquals(List.of("example.com/backup"), claim.getMetadata().getFinalizers());
+        }
         String ordinal = ordinal(pod.getMetadata().getName());
         return switch (step) {
             case CreateClaim(var claim) ->

@@ -56,7 +56,7 @@ final class ExtendedClaim {
                                 .withNamespace(key.namespace())
                                 .withName(key.name())
                                 .addToAnnotations(ANNOTATION, "true")
-                                .withOwnerReferences(Owners.controllerReference(pod, "v1", "Pod"))
+                                .withOwnerReferences(Owners.claimReference(pod))
                                 .build(),
                         spec);
     }
