@@ -208,7 +208,7 @@ public final class HttpConnection implements AutoCloseable {
     }
 
     /**
-     * Waits for the head of the reply; those that only say "go on" (1xx) are passed over.
+     * Waits for the head of the reply; interim responses (1xx) are skipped.
      *
      * @throws UpstreamException it did not come in time, or is no HTTP
      * @throws IOException the connection broke

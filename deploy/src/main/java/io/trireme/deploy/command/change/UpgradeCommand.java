@@ -72,7 +72,9 @@ public final class UpgradeCommand extends CommandGroup {
         String server =
                 Optional.ofNullable(name)
                         .or(() -> own)
-                        .orElseThrow(() -> new ConfigException("name the server to check"));
+                        .orElseThrow(() ->
+                                new ConfigException(
+                                        "name the server to check; `trireme status` lists them"));
         UpgradeCheck check;
         try (var reader = cluster.statusReader(timeout.orElse(TIMEOUT))) {
             check = UpgradeCheck.of(server, reader.readWithVerdict());
