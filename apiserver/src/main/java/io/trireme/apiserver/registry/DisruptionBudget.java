@@ -1,6 +1,7 @@
 package io.trireme.apiserver.registry;
 
 import io.trireme.api.GroupResource;
+import io.trireme.api.kinds.Fields;
 import io.trireme.api.kinds.StatusConditions;
 import io.trireme.api.selector.LabelSelector;
 import io.trireme.api.status.ApiStatus;
@@ -77,15 +78,7 @@ record DisruptionBudget(ObjectNode object) {
                             + " controller");
         }
         if (allowed == 0) {
-            throw refused(
-                    "The disruption budget "
-                            + name()
-                            + " needs "
-                            + status().path("desiredHealthy").asLong(0)
-                            + " healthy pods and has "
-                            + status().path("currentHealthy").asLong(0)
-                            + " currently",
-                    0);
+            throw refused("The disruption budget " + name() + " " + whyNoneAllowed(), 0);
         }
         var changed = object.deepCopy();
         var status =
@@ -102,6 +95,28 @@ record DisruptionBudget(ObjectNode object) {
             StatusConditions.set(status, exhausted(now));
         }
         return changed;
+    }
+
+    /** After a failed sync the counts are stale, so they would name the wrong cause. */
+    private String whyNoneAllowed() {
+        String denied = "does not allow evicting pods currently";
+        var explanation =
+                Fields.objects(status(), "conditions").stream()
+                        .filter(one -> Fields.text(one, "type").equals(CONDITION))
+                        .filter(one -> Fields.text(one, "status").equals("False"))
+                        .filter(one -> !Fields.empty(one, "message"))
+                        .findFirst();
+        String reason = explanation.map(one -> Fields.text(one, "reason")).orElse("");
+        String message = explanation.map(one -> Fields.text(one, "message")).orElse("");
+        if (reason.equals("SyncFailed")) {
+            return denied + " because it failed sync: " + message;
+        }
+        long desired = Fields.number(status(), "desiredHealthy");
+        long current = Fields.number(status(), "currentHealthy");
+        if (current <= desired) {
+            return "needs " + desired + " healthy pods and has " + current + " currently";
+        }
+        return explanation.isEmpty() ? denied : denied + " (" + reason + "): " + message;
     }
 
     private ObjectNode exhausted(String now) {

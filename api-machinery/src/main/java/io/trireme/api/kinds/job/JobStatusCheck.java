@@ -46,10 +46,14 @@ final class JobStatusCheck {
     }
 
     static boolean isTrue(JsonNode status, String conditionType) {
+        return hasCondition(status, conditionType, "True");
+    }
+
+    private static boolean hasCondition(JsonNode status, String conditionType, String value) {
         return Fields.objects(status, "conditions").stream()
                 .anyMatch(condition ->
                         Fields.text(condition, "type").equals(conditionType)
-                                && Fields.text(condition, "status").equals("True"));
+                                && Fields.text(condition, "status").equals(value));
     }
 
     private static boolean finished(JsonNode status) {
@@ -159,8 +163,12 @@ final class JobStatusCheck {
         if ((finishedChanged || fieldChanged("active")) && finished && active > 0) {
             problems.invalid("status.active", active, "active>0 is invalid for finished job");
         }
+        // A suspended Job that needs no completions finishes without ever starting.
+        boolean neverStarts =
+                Fields.flag(spec, "suspend") && spec.path("completions").asLong(1) == 0;
         if ((finishedChanged || fieldChanged("startTime"))
                 && finished
+                && !neverStarts
                 && !Fields.has(status, "startTime")) {
             problems.required("status.startTime", "startTime is required for finished job");
         }
@@ -274,7 +282,11 @@ final class JobStatusCheck {
             problems.invalid(
                     "status.completionTime", status.path("completionTime"), Problems.IMMUTABLE);
         }
+        // The controller resets the start time after the user has already cleared spec.suspend.
+        boolean resuming =
+                isTrue(before, "Suspended") && hasCondition(status, "Suspended", "False");
         if (Fields.has(before, "startTime")
+                && !resuming
                 && fieldChanged("startTime")
                 && !Fields.flag(spec, "suspend")) {
             problems.invalid(

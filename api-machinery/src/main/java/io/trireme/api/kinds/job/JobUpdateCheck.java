@@ -13,6 +13,7 @@ import java.util.List;
 /** What an update of a Job may not change. */
 final class JobUpdateCheck {
     private static final String TEMPLATE = "io.k8s.api.core.v1.PodTemplateSpec";
+    private static final String POD_SPEC = "io.k8s.api.core.v1.PodSpec";
     private static final List<String> IMMUTABLE_LAST =
             List.of(
                     "completionMode",
@@ -60,8 +61,13 @@ final class JobUpdateCheck {
                 && template instanceof ObjectNode changed
                 && expected instanceof ObjectNode old) {
             allowOtherPlaces(changed, old);
-        }
-        if (!Fields.same(template, expected)) {
+            if (!Fields.same(changed.path("spec"), old.path("spec"))) {
+                problems.invalid(
+                        "spec.template.spec",
+                        InternalForm.of(POD_SPEC, changed.path("spec")),
+                        Problems.IMMUTABLE);
+            }
+        } else if (!Fields.same(template, expected)) {
             problems.invalid(
                     "spec.template", InternalForm.of(TEMPLATE, template), Problems.IMMUTABLE);
         }
@@ -72,17 +78,13 @@ final class JobUpdateCheck {
         var status = before.path("status");
         boolean suspended = Fields.flag(before, "spec", "suspend");
         boolean notStarted = !Fields.has(status, "startTime");
-        boolean stopped =
-                JobStatusCheck.isTrue(status, "Suspended") && Fields.number(status, "active") == 0;
-        return suspended && (notStarted || stopped);
+        return suspended
+                && (notStarted || JobStatusCheck.isTrue(status, "Suspended"))
+                && Fields.number(status, "active") == 0;
     }
 
     /** Brings what decides where pods go, and what they take, into the old template. */
     private static void allowOtherPlaces(ObjectNode template, ObjectNode old) {
-        var metadata = Fields.child(template, "metadata");
-        var oldMetadata = Fields.child(old, "metadata");
-        Fields.copy(metadata, oldMetadata, "annotations");
-        Fields.copy(metadata, oldMetadata, "labels");
         var spec = Fields.child(template, "spec");
         var oldSpec = Fields.child(old, "spec");
         for (var field : List.of("nodeSelector", "tolerations", "schedulingGates")) {

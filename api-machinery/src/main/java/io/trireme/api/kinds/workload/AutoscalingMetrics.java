@@ -138,6 +138,12 @@ final class AutoscalingMetrics {
     /** Also says of which type each target is, which v1 leaves to be seen. */
     static ObjectNode specToV2(JsonNode metric) {
         var result = toV2(metric, SPECS);
+        // The zero that v1 has beside an average value would fail validation.
+        if (Fields.at(result, "object", "target") instanceof ObjectNode target
+                && target.has("averageValue")
+                && Fields.text(target, "value").equals("0")) {
+            target.remove("value");
+        }
         result.forEachEntry((source, value) -> {
             if (value instanceof ObjectNode object) {
                 Fields.child(object, "target")
