@@ -10,6 +10,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
+
 /** A delete without grace marks the pod and then removes it; something may come between. */
 final class ForceDeleteTest {
     private static final String PODS = "/api/v1/namespaces/default/pods";
@@ -139,5 +141,19 @@ final class ForceDeleteTest {
         assertEquals(200, registry.get(POD).status());
         registry.patch("merge", POD, "{\"metadata\":{\"finalizers\":null}}");
         assertEquals(404, registry.get(POD).status());
+    }
+
+    @Test
+    void shorterGraceThatHasAlreadyPassedEndsNow() throws InterruptedException {
+        registry.call("DELETE", POD + "?gracePeriodSeconds=600", "");
+        registry.pass(Duration.ofSeconds(100));
+
+        var metadata =
+                registry.call("DELETE", POD + "?gracePeriodSeconds=30", "").json().path("metadata");
+
+        assertEquals(
+                TestRegistry.NOW.plusSeconds(100).toString(),
+                metadata.path("deletionTimestamp").asString());
+        assertEquals(1, metadata.path("deletionGracePeriodSeconds").asInt());
     }
 }

@@ -115,15 +115,16 @@ public final class ClaimCheck {
         }
         shrunk(spec, before, problems);
         problems.immutable("volumeMode", spec.path("volumeMode"), specBefore.path("volumeMode"));
-        String field = "spec.volumeAttributesClassName";
-        if (Fields.has(specBefore, "volumeAttributesClassName")) {
-            if (!Fields.has(spec, "volumeAttributesClassName")) {
-                problems.forbidden(field, "update from non-nil value to nil is forbidden");
-            } else if (Fields.empty(spec, "volumeAttributesClassName")
-                    && !Fields.empty(specBefore, "volumeAttributesClassName")) {
-                problems.forbidden(
-                        field, "update from non-nil value to an empty string is forbidden");
-            }
+        // A class that was never applied to the volume may be withdrawn.
+        String name = "volumeAttributesClassName";
+        if (Fields.has(before, "status", "currentVolumeAttributesClassName")
+                && Fields.empty(spec, name)
+                && !spec.path(name).equals(specBefore.path(name))) {
+            problems.forbidden(
+                    "spec." + name,
+                    "update to "
+                            + (Fields.has(spec, name) ? "empty string" : "nil")
+                            + " is forbidden when status.currentVolumeAttributesClassName is not nil");
         }
     }
 
@@ -134,13 +135,14 @@ public final class ClaimCheck {
         if (classMayBeSet(object, before) && Fields.has(spec, "storageClassName")) {
             Fields.copy(specBefore, spec, "storageClassName");
         }
-        if (Fields.text(object, "status", "phase").equals("Bound")
-                && Fields.at(spec, "resources", "requests") instanceof ObjectNode requests) {
-            requests.set(
-                    "storage",
-                    Fields.at(specBefore, "resources", "requests", "storage").deepCopy());
+        if (Fields.text(object, "status", "phase").equals("Bound")) {
+            if (Fields.at(spec, "resources", "requests") instanceof ObjectNode requests) {
+                requests.set(
+                        "storage",
+                        Fields.at(specBefore, "resources", "requests", "storage").deepCopy());
+            }
+            Fields.copy(specBefore, spec, "volumeAttributesClassName");
         }
-        Fields.copy(specBefore, spec, "volumeAttributesClassName");
         return spec;
     }
 

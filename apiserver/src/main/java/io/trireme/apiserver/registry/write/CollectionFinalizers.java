@@ -7,6 +7,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** The finalizers by which the garbage collector learns what to do with an object's dependents. */
 final class CollectionFinalizers {
@@ -31,7 +32,7 @@ final class CollectionFinalizers {
         if (waitsForDependents(options, present)) {
             wanted.add(FOREGROUND);
         }
-        if (wanted.equals(present)) {
+        if (Set.copyOf(wanted).equals(Set.copyOf(present))) {
             return false;
         }
         ObjectMeta.setFinalizers(object, wanted);

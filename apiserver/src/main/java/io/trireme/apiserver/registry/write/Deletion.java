@@ -1,5 +1,6 @@
 package io.trireme.apiserver.registry.write;
 
+import io.trireme.api.GroupResource;
 import io.trireme.api.definition.CustomDefinition;
 import io.trireme.api.definition.DefinitionStatus;
 import io.trireme.api.pod.FencedPods;
@@ -33,6 +34,8 @@ import java.util.Optional;
 public final class Deletion {
     /** Tries to remove an object that others go on writing. */
     private static final int REMOVALS_MAX = 100;
+
+    private static final GroupResource EVENTS = new GroupResource("", "events");
 
     private final ObjectStorage storage;
     private final WriteAttempts attempts;
@@ -133,8 +136,11 @@ public final class Deletion {
             return new Step.Answer<>(new Deleted(look, false));
         }
         boolean hadFinalizers = !ObjectMeta.finalizers(after).isEmpty();
+        // The garbage collector ignores Events, so it would never remove their finalizers.
         boolean changedFinalizers =
-                CollectionFinalizers.set(after, options, resource.rules().orphansDependents());
+                !resource.storage().equals(EVENTS)
+                        && CollectionFinalizers.set(
+                                after, options, resource.rules().orphansDependents());
         if (grace == Grace.NONE && !hadFinalizers && !changedFinalizers) {
             return removal(context, look, before);
         }
@@ -178,9 +184,14 @@ public final class Deletion {
                     Instant.parse(ObjectMeta.text(object, "deletionTimestamp"))
                             .minus(untilDeadline(present.get()))
                             .plus(untilDeadline(asked.get()));
+            // A deadline that has passed becomes the present, with the shortest grace period.
+            var now = clock.now();
+            boolean passed = deadline.isBefore(now);
             ObjectMeta.of(object)
-                    .put("deletionTimestamp", Clock.seconds(deadline))
-                    .put("deletionGracePeriodSeconds", asked.get().longValue());
+                    .put("deletionTimestamp", Clock.seconds(passed ? now : deadline))
+                    .put(
+                            "deletionGracePeriodSeconds",
+                            passed ? Math.min(asked.get(), 1) : asked.get());
             return Grace.STARTED;
         }
         long period = podGrace(object, asked);

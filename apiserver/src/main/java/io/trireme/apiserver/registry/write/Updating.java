@@ -296,7 +296,10 @@ public final class Updating {
 
     /** What a client left out and may not change. */
     private static void keepSystemFields(ObjectNode object, ObjectNode before) {
-        for (String field : List.of("uid", "deletionTimestamp", "deletionGracePeriodSeconds")) {
+        if (ObjectMeta.deleting(before)) {
+            ObjectMeta.copy(before, object, "deletionTimestamp");
+        }
+        for (String field : List.of("uid", "deletionGracePeriodSeconds")) {
             if (!ObjectMeta.has(object, field)) {
                 ObjectMeta.copy(before, object, field);
             }
